@@ -10,7 +10,6 @@ import { inlineApplications } from './inline-applications.ts';
 import { inlineScripts } from './inline-scripts.ts';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 import { verifierPage } from './verifier-page.ts';
-import { PLATFORM_STEPS } from '../electron/engine/platforms/steps.ts';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 /** The output folder, relative to the root. It is the same in a checkout and in the package. */
@@ -85,7 +84,7 @@ function runbookKeeper(): Plugin {
       this.emitFile({
         type: 'asset',
         fileName,
-        source: packPrepared(prepareRunbooks(PLATFORM_STEPS, resolve(ROOT, 'runbooks'))),
+        source: packPrepared(prepareRunbooks(resolve(ROOT, 'runbooks'))),
       });
     },
   };

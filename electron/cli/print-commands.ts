@@ -29,7 +29,8 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
     const rows = rowsOf(block);
     for (const row of rows.length === 0 ? [{ block, action: undefined }] : rows) {
       const stages = ownPrograms(row.block).map(command);
-      if (stages.length > 0) printScript(`   $ ${stages.join(' | ')}`);
+      if (row.action?.work !== undefined) printScript(`   ${shown(row.action.by_hand ?? row.action.title)}`);
+      else if (stages.length > 0) printScript(`   $ ${stages.join(' | ')}`);
       else if (row.action?.by_hand !== undefined) printScript(`   ${shown(row.action.by_hand)}`);
       if ('wait_until' in row.block && row.block.wait_until !== undefined)
         printScript(`   wait until: $ ${command(row.block.wait_until.run)}`);

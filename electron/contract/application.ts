@@ -1,9 +1,10 @@
 /** The parts of a system file that define the health check and how a rehearsal starts the application. */
 import { z } from 'zod';
 import { Argv } from './assertion.ts';
-import { CheckName, Duration, Id, Name } from './scalars.ts';
+import { CheckName, Duration, Id } from './scalars.ts';
 import { EnvValue } from './step.ts';
 import { Expected } from './written-step.ts';
+import { HealthCheckAuth } from './health-check-auth.ts';
 
 /** The name that a `check` step uses to refer to the system's health check. */
 export const HEALTH_CHECK = 'works';
@@ -27,22 +28,6 @@ export const SAME_CHECKS = 'same';
 const asked = { name: CheckName.optional(), on: Id.optional(), within: Duration.optional() };
 /** It is not repeated until it passes, and its output is shown. */
 const once = z.boolean().optional();
-
-export const DEFAULT_TOKEN_HEADER = 'Authorization: Bearer';
-export const TokenHeader = z
-  .string()
-  .regex(
-    /^[A-Za-z][\w-]{0,60}(?:: [A-Za-z]{1,12})?$/u,
-    'expected a header without the token, such as X-API-Key or "Authorization: Bearer"',
-  );
-export const LoginName = z.string().regex(/^[^\s:{}]{1,200}$/u, 'expected a user name without spaces or a colon');
-
-/** Sends a secret of the system file as the end of a header, or as the password of basic authentication. */
-export const HealthCheckAuth = z.union([
-  z.strictObject({ secret: Name, header: TokenHeader }),
-  z.strictObject({ secret: Name, user: LoginName }),
-]);
-export type HealthCheckAuth = z.infer<typeof HealthCheckAuth>;
 
 export const PageUrl = z
   .string()

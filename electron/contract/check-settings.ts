@@ -1,8 +1,9 @@
 /** The health check of a system that is being added, as a person edits it. */
 import { z } from 'zod';
-import { type HealthCheck, type HealthCheckAuth, LoginName, TokenHeader } from './application.ts';
+import type { HealthCheck } from './application.ts';
 import { shellCommand } from './quoting.ts';
 import { parseLogin } from './system-answers.ts';
+import { type HealthCheckAuth, LoginName, TokenHeader } from './health-check-auth.ts';
 
 const Text = z.string().trim().max(1000);
 

@@ -117,13 +117,6 @@ export const HEALTH_CERTIFICATE = 'health_certificate';
 /** Captured by `hand-over`: a `SiteHandover` as JSON. */
 export const SITE_HANDOVER = 'site_handover';
 
-/**
- * The part of an action that depends on the snapshot. It runs inside the engine, supplies the input of the action's
- * command and evaluates its output. The arguments are templates.
- */
-export const SnapshotTask = z.strictObject({ name: z.string(), args: z.record(z.string(), z.string()) });
-export type SnapshotTask = z.infer<typeof SnapshotTask>;
-
 export const RebuildFinding = z.object({
   about: z.enum([
     ...([

@@ -4,10 +4,11 @@ import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
 import { shellCommand } from './quoting.ts';
-import { RebuildVerb, SnapshotTask, ScriptPurpose } from './rebuild.ts';
+import { RebuildVerb, ScriptPurpose } from './rebuild.ts';
 import { Duration, Id, Name } from './scalars.ts';
 import { StageRequest } from './stage-request.ts';
 import { DatabaseId } from './databases.ts';
+import { EngineWork } from './engine-work.ts';
 
 export const Approval = z.strictObject({
   by: z.array(z.string()).min(1),
@@ -125,7 +126,7 @@ const program = {
 export const StepAction = z.strictObject({
   title: z.string(),
   ...program,
-  /** An action without a command, a stage or a task only evaluates `verify`. */
+  /** An action without a command, a stage or work only evaluates `verify`. */
   run: Argv.optional(),
   pipe: z.array(Argv).min(2).max(16).optional(),
   wait_until: WaitUntil.optional(),
@@ -133,8 +134,10 @@ export const StepAction = z.strictObject({
   capture: common.capture,
   /** Used instead of a command. A step with this action restarts from its first action on every attempt. */
   stage: StageRequest.optional(),
-  /** A step with such an action also restarts from its first action. */
-  task: SnapshotTask.optional(),
+  /** Used instead of a command. `run` is then a shell on its host. */
+  work: EngineWork.optional(),
+  /** Only the stored runs of earlier releases have it. */
+  task: z.unknown().optional(),
   /** Used instead of a command. */
   rds: RdsRestore.optional(),
   /** Used instead of a command. It names a script of the system file. */
@@ -258,6 +261,10 @@ export function isPartOfRebuild(block: StepBlock): boolean {
   return block.at?.verb !== undefined || stageRequestOf(block)?.was_occupied !== undefined;
 }
 
+/** Such a step only knows its actions as it runs. */
+export const isEngineStep = (block: StepBlock): boolean =>
+  block.at?.verb !== undefined && actionsOf(block).some(({ work }) => work !== undefined);
+
 export const hasHealthActions = (block: StepBlock): boolean =>
   actionsOf(block).some((action) => action.health_check !== undefined);
 
@@ -275,6 +282,9 @@ export function isRebuild({ steps }: { steps: readonly { block: StepBlock }[] })
 export function capturesOf(block: StepBlock): Record<string, Capture> {
   return Object.fromEntries([block, ...actionsOf(block)].flatMap(({ capture = {} }) => Object.entries(capture)));
 }
+
+export const sendsImagesToCluster = (block: StepBlock): boolean =>
+  Object.keys(capturesOf(block)).some((name) => block.at?.verb !== undefined && name.startsWith('pinned_'));
 
 /** Returns the assertions of a step and its actions. */
 export function assertionsIn(block: StepBlock): Assertion[] {

@@ -5,7 +5,7 @@ import { findInstallation } from '../../electron/engine/base/tool/installation.t
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';
 import { listExamples } from '../../electron/engine/features/system-plan/templates/copy-example.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
-import { listRunbooks } from '../support/load-runbook.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 let cli: CommandFolder;
 beforeEach(() => {

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { COUNT_LIMITS, DEPTH_LIMITS, formatSizeLimit, SIZE_LIMITS } from '../../electron/contract/limits.ts';
 import { readAudienceContacts } from '../../electron/engine/recovery/comms/contact-cards.ts';
 import { type CommandFolder, commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { parseRunbook } from '../support/load-runbook.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 
 let here: CommandFolder;
 beforeEach(() => {

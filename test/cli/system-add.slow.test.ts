@@ -15,10 +15,11 @@ import { hostAddressOf, paramsOfAddress } from '../../electron/engine/runbooks/s
 import { spawnInTerminal } from '../support/at-terminal.ts';
 import { commandFolder, errorOf } from '../support/command-folder.ts';
 import { addSmallSystem } from '../support/small-systems.ts';
-import { loadRunbook, parseRunbook } from '../support/load-runbook.ts';
+import { loadRunbook } from '../support/load-runbook.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { SnapshotCatalog } from '../../electron/engine/snapshots/store/catalog.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 
 useCheapScryptStandIn();
 

@@ -11,7 +11,7 @@ import { shownParams } from '../../electron/contract/shown-params.ts';
 import { findMissingItems } from '../../electron/engine/runbooks/kit/missing-items.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
 import { checkText, runbookText, writeSystem } from '../support/system-folder.ts';
-import { findRunbook } from '../support/load-runbook.ts';
+import { findRunbook } from '../../electron/engine/runbooks/format/library.ts';
 
 let cli: CommandFolder;
 let shop: string;

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { listTemplates, templateFor } from '../../electron/engine/features/system-plan/templates/templates.ts';
 import { commandFolder, type CommandFolder } from '../support/command-folder.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
-import { parseRunbook } from '../support/load-runbook.ts';
+import { parseRunbook } from '../../electron/engine/runbooks/format/parse.ts';
 
 useCheapScryptStandIn();
 

@@ -4,12 +4,10 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { lintRunbook } from '../../electron/engine/runbooks/format/lint.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
-import { PLATFORM_STEPS } from '../../electron/engine/platforms/steps.ts';
 
 const here = commandFolder();
 afterAll(() => here.remove());
-const lint = (text: string) =>
-  lintRunbook(Buffer.from(text), 'wiki.runbook.md', { platforms: PLATFORM_STEPS, at: new Date() }).findings;
+const lint = (text: string) => lintRunbook(Buffer.from(text), 'wiki.runbook.md', { at: new Date() }).findings;
 const SAY = 'kind: run\nrun: [date]';
 
 it.each(['-xce', '-Eeuc', '-ceo, pipefail', '-c, -e'])('knows that a shell reads the text after bash %s', (flags) => {

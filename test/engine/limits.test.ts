@@ -39,7 +39,7 @@ const DISPLAY_ONLY = [
   'platforms/server/rebuild/inspect-server.ts',
   'platforms/systemd/read/discover-services.ts',
   'rds/recover-database.ts',
-  'rebuild/database-tasks.ts',
+  'rebuild/database-servers.ts',
   'rebuild/expired-certificates.ts',
   'rebuild/failed-services.ts',
   'rebuild/restored-sizes.ts',

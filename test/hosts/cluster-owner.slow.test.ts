@@ -5,16 +5,17 @@ import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { claimTarget, type MarkedTarget, readOwner } from '../../electron/engine/platforms/target-mark.ts';
 import { FIRST_START_MS, startHostLab } from '../support/hosts/host-lab.ts';
 import { startCluster } from '../support/hosts/kubernetes/cluster.ts';
+import { standInHost } from '../support/rebuild-context.ts';
 
 it('gives a namespace to one run at a time', { timeout: FIRST_START_MS }, async () => {
   const lab = await startHostLab();
   onTestFinished(() => lab.close());
   const cluster = await startCluster(lab, { context: 'dr' });
   const target: MarkedTarget = {
-    args: { context: 'dr', namespace: 'till' },
+    kube: { context: 'dr', namespace: 'till' },
     env: { ...lab.env, PATH: process.env['PATH'] ?? '' },
     signal: new AbortController().signal,
-    run: () => Promise.reject(new Error('A cluster has no shell.')),
+    host: standInHost(() => expect.fail('A cluster has no shell.')),
     values: {},
     settings: { on: 'cluster', kubernetes: 'all' },
     system: { system: 'till' },

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { programArchive, settingsArchive } from '../../electron/engine/platforms/server/merge/request.ts';
 import { STATE_FOLDER } from '../../electron/engine/platforms/server/rebuild/server-snapshot.ts';
-import { CALL_MERGE } from '../../electron/engine/platforms/server/steps/merge-command.ts';
 import { requestOf, type Texts } from '../support/merge-program.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../support/hosts/host-lab.ts';
 import { type Host, USE_SSH_SOCKET } from '../support/hosts/host.ts';
 import { quote, retried, runProgram } from '../support/hosts/shell.ts';
+import { CALL_MERGE } from '../../electron/engine/platforms/server/rebuild/call-merge.ts';
 
 const POLICY = '/etc/ssh/sshd_config.d/firm.conf';
 const SOCKET = '/etc/systemd/system/ssh.socket.d/port.conf';

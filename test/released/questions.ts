@@ -7,7 +7,7 @@ import {
   type RunPlan,
 } from '../../electron/engine/recovery/run/state/plan.ts';
 import type { RunbookSnapshot } from '../../electron/contract/run/snapshot.ts';
-import { listRunbooks } from '../support/load-runbook.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 /** Returns the plan of each runbook and part in a folder, keyed by ID. */
 export function plansIn(folder: string): Map<string, RunPlan> {

@@ -12,7 +12,7 @@ import { fillTemplate } from '../../electron/engine/base/shell/template.ts';
 import { AUDIT_ENTRIES, kravnSql } from '../lab/kravn/kravn-data.ts';
 import { commandFolder } from '../support/command-folder.ts';
 import { SHIPPED } from '../support/shipped-runbooks.ts';
-import { listRunbooks } from '../support/load-runbook.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 const FOLDER = join(SHIPPED, 'kravn');
 const steps = listRunbooks([FOLDER])[0]?.runbook?.steps ?? [];

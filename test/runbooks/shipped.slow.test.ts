@@ -15,7 +15,7 @@ import { listDueExercises } from '../../electron/engine/data-folder/exercises/du
 import { stubRunSummary } from '../support/paper-drills.ts';
 import { plansIn } from '../released/questions.ts';
 import { SHIPPED, shippedParts, shippedRunbooks } from '../support/shipped-runbooks.ts';
-import { lintPaths } from '../support/load-runbook.ts';
+import { lintPaths } from '../../electron/engine/runbooks/format/lint.ts';
 
 const runbooks = shippedRunbooks();
 const parts = shippedParts();

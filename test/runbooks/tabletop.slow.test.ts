@@ -8,7 +8,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
-import { listRunbooks } from '../support/load-runbook.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 useCheapScryptStandIn();
 

@@ -15,7 +15,7 @@ import { commandFolder } from './command-folder.ts';
 import { SAMPLE_KEY, type SampleReading, storeSnapshot } from './snapshots.ts';
 import { runbookText, writeSystem } from './system-folder.ts';
 import { openFolder } from './till.ts';
-import { findRunbook } from './load-runbook.ts';
+import { findRunbook } from '../../electron/engine/runbooks/format/library.ts';
 
 export const hoursAgo = (hours: number): number => Math.floor((Date.now() - hours * HOUR_MS) / 1000) * 1000;
 

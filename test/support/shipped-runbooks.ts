@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Runbook } from '../../electron/contract/runbook.ts';
 import { ROOT } from '../../scripts/places.mjs';
-import { listRunbooks } from './load-runbook.ts';
+import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
 export const SHIPPED = join(ROOT, 'runbooks');
 

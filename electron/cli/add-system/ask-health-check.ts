@@ -1,9 +1,9 @@
 /** Asks for a health check, after the user has chosen to change that setting. */
-import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { authProblem, type CheckKind, type CheckSettings, urlProblem } from '../../contract/check-settings.ts';
 import type { Dialog } from '../prove/dialog.ts';
 import { untilAccepted } from '../ask-line.ts';
 import type { Draft } from './draft.ts';
+import { DEFAULT_TOKEN_HEADER } from '../../contract/health-check-auth.ts';
 
 const required = (text: string): string | null => (text === '' ? 'Enter a value.' : null);
 

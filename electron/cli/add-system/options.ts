@@ -5,11 +5,11 @@ import { answerProblem, splitList } from '../../contract/system-answers.ts';
 import type { CliCommand } from '../cli-command.ts';
 import { type SourceOptions, withSourceOptions } from '../prove/open-backup.ts';
 import { namesSnapshot, optionsOfServer, withLogin, withNamedSnapshot } from './outside-options.ts';
-import { DEFAULT_TOKEN_HEADER } from '../../contract/application.ts';
 import { type CheckSettings, isSameCheck, NO_CHECK, pickCheck } from '../../contract/check-settings.ts';
 import { SOURCE_FLAGS } from '../prove/repeated-tests.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
 import { Example } from '../../contract/demo.ts';
+import { DEFAULT_TOKEN_HEADER } from '../../contract/health-check-auth.ts';
 
 export interface CheckOptions {
   healthCheck?: string;

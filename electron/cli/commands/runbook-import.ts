@@ -22,7 +22,6 @@ import { askYesOrNo } from '../run-in-terminal/terminal-prompt.ts';
 import { newRunbookPath, OUT_OPTION } from '../runbook-file.ts';
 import type { Session } from '../session.ts';
 import { isInteractiveSession } from '../terminal.ts';
-import { PLATFORM_STEPS } from '../../engine/platforms/steps.ts';
 
 const CORRECTIONS = "To correct the steps, open the runbook in the window's editor.";
 
@@ -109,7 +108,7 @@ function importDraft(session: Session, imported: ImportedDraft, into: SavingSett
   writePlannedFiles(plan);
 
   const { id = plan.system, path = '', text = '' } = plan.runbooks[0] ?? {};
-  const { runbook, findings } = checkRunbookText(text, path, { platforms: PLATFORM_STEPS, at: new Date() });
+  const { runbook, findings } = checkRunbookText(text, path, { at: new Date() });
   const commands = runbook?.steps.filter(({ block }) => block.kind === 'run').length ?? 0;
   const steps = { commands, by_hand: draft.items.filter(isStep).length - commands };
   const notes = listNotes(imported, plan.secrets, plan.problems);

@@ -22,7 +22,6 @@ import { readDependencies } from '../../engine/data-folder/open/system-dependenc
 import { acceptedVersion } from '../../engine/data-folder/open/runbook-library.ts';
 import { listAdditionsOfFolder, signAddedRunbooks } from '../../engine/features/editing/sign-added.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
-import { PLATFORM_STEPS } from '../../engine/platforms/steps.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -86,7 +85,7 @@ function lintCommand(): CliCommand {
       const day = at === undefined ? new Date() : new Date(parseDayOption('--at', at));
       // Linting must also work where the data folder cannot be read.
       const installed = (): Dependencies => attempt(() => readDependencies(reader().library)) ?? new Map();
-      const report = lintPaths(paths.map(path), { platforms: PLATFORM_STEPS, at: day, installed });
+      const report = lintPaths(paths.map(path), { at: day, installed });
       if (terminal.json) terminal.document(report);
       else printLint(terminal, report, path);
       return report.errors === 0 ? EXIT.good : EXIT.bad;

@@ -11,15 +11,8 @@ import {
   unknown,
   unreachable,
 } from './checked-site.ts';
-import {
-  ANSWER_SECONDS,
-  type ClientAnswer,
-  CONNECT_SECONDS,
-  CURL,
-  CURL_NOT_CONNECTED,
-  inBrackets,
-  runClient,
-} from './run-client.ts';
+import { type ClientAnswer, CURL_NOT_CONNECTED, inBrackets, runClient } from './run-client.ts';
+import { ANSWER_SECONDS, CONNECT_SECONDS, CURL } from '../rebuild/page-request.ts';
 
 interface Exchange {
   argv(address: string, port: string): string[];

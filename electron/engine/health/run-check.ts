@@ -18,12 +18,11 @@ import {
   unreachable,
 } from './checked-site.ts';
 import { toSentence, pluralize } from '../../contract/wording.ts';
-import { script } from '../databases/core/load-target.ts';
 import { hostOf } from '../runbooks/system-file/health-check-address.ts';
-import { REQUEST_PAGE, UNVERIFIED_MARK } from '../runbooks/system-file/rebuild/health-actions.ts';
-import { type ClientAnswer, CURL, CURL_NOT_CONNECTED, CURL_TIMED_OUT, inBrackets, runClient } from './run-client.ts';
+import { type ClientAnswer, CURL_NOT_CONNECTED, CURL_TIMED_OUT, inBrackets, runClient } from './run-client.ts';
 import { isInZone } from './site-names.ts';
 import { listSome } from '../backups/contents/list-some.ts';
+import { readPageAnswer, judgePageAnswer, pageCommand } from '../rebuild/page-request.ts';
 
 /** Longer than the time for which resolvers commonly cache a missing name. */
 const DEFAULT_WITHIN = '30s';
@@ -90,24 +89,16 @@ async function findAddress(host: string, site: CheckedSite): Promise<string | Ou
   return addresses[0] ?? unreachable(`${host} does not resolve.`);
 }
 
-function judgeResponse(check: PageCheck, status: number, page: string): Outcome {
-  const wanted = check.refused === true ? REFUSALS : [check.status ?? 200];
-  if (!wanted.includes(status)) return failed(`The HTTP status is ${status}, not ${wanted.join(' or ')}.`);
-  const { contains = '' } = check;
-  return page.includes(contains) ? passed() : failed(`The page does not contain “${contains}”.`);
-}
-
 /** A renewal often needs the DNS change, so an expired certificate does not hold up the cutover. */
 function judgeAnswer(check: PageCheck, { status, stdout, stderr, reason }: ClientAnswer, isFinal: boolean): Outcome {
-  const error = toSentence(/curl: \(\d+\) (.{1,300})/u.exec(stderr.text)?.[1] ?? reason ?? '');
-  const isUnverified = stderr.text.includes(UNVERIFIED_MARK);
+  const answer = readPageAnswer(stdout.text, stderr.text);
+  const error = toSentence(answer.error ?? reason ?? '');
   if (status === CURL_NOT_CONNECTED || status === CURL_TIMED_OUT) return unreachable(error);
-  if (status !== 0 && !isUnverified) return failed(error);
-  const code = [...stderr.text.matchAll(/HTTP (\d{3})/gu)].at(-1)?.[1];
-  const response = judgeResponse(check, Number(code), stdout.text);
-  if (!isUnverified || response.result !== 'passed') return response;
-  const hasExpired = /certificate (?:has )?expired/iu.test(error);
-  return hasExpired && !isFinal
+  if (status !== 0 && answer.certificate === undefined) return failed(error);
+  const fault = judgePageAnswer(answer, check.refused === true ? REFUSALS : [check.status ?? 200], check.contains);
+  if (fault !== null) return failed(fault);
+  if (answer.certificate === undefined) return passed();
+  return answer.certificate === 'expired' && !isFinal
     ? passed('The certificate has expired. Renew it.')
     : failed(`The certificate was rejected: ${error}`);
 }
@@ -116,8 +107,7 @@ function judgeAnswer(check: PageCheck, { status, stdout, stderr, reason }: Clien
 async function checkPage(check: PageCheck, site: CheckedSite): Promise<Outcome> {
   const address = await findAddress(hostOf(check.page), site);
   if (typeof address !== 'string') return address;
-  const request = ['--connect-to', `::${inBrackets(address)}:`, '--write-out', '%{stderr}HTTP %{http_code}\\n'];
-  const argv = script(REQUEST_PAGE, ...CURL, ...request, '--url', check.page);
+  const argv = pageCommand(check.page, ['--connect-to', `::${inBrackets(address)}:`]);
   const answer = await runClient(site.client, { argv, stdin: Buffer.from(site.trustAnchors) });
   return answer === null ? missingProgram('curl', site.client) : judgeAnswer(check, answer, site.usesRealDns);
 }

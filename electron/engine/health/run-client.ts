@@ -1,9 +1,8 @@
 /** Runs a maker's client program, and tells its absence from its answer. */
 import type { ToolOutcome } from '../base/tool/tool.ts';
 import type { Client, Command } from './client.ts';
+import { ANSWER_SECONDS, CONNECT_SECONDS } from '../rebuild/page-request.ts';
 
-export const CONNECT_SECONDS = 5;
-export const ANSWER_SECONDS = 20;
 const TIMEOUT_MS = 2 * (ANSWER_SECONDS + CONNECT_SECONDS) * 1000;
 /** The status of a shell or of nsenter that cannot find a program. */
 const NOT_FOUND = 127;
@@ -11,20 +10,6 @@ const NOT_FOUND = 127;
 /** curl's status if the server's address or port cannot be reached. A refusal is one cause. */
 export const CURL_NOT_CONNECTED = 7;
 export const CURL_TIMED_OUT = 28;
-
-export const CURL = [
-  'curl',
-  '--disable',
-  '--silent',
-  '--show-error',
-  '--globoff',
-  '--noproxy',
-  '*',
-  '--connect-timeout',
-  String(CONNECT_SECONDS),
-  '--max-time',
-  String(ANSWER_SECONDS),
-];
 
 export const inBrackets = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 

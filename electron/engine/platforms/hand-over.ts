@@ -1,15 +1,15 @@
 /** Lists what remains to be done when the new site has passed its health check. */
 import { type PausedJob, SITE_HANDOVER, SiteHandover } from '../../contract/rebuild.ts';
-import { listServerWarnings } from '../rebuild/database-tasks.ts';
 import { listRenewals } from '../rebuild/expired-certificates.ts';
 import { platformOf } from './registry.ts';
-import type { Runner, TaskContext, ContextOf } from '../rebuild/task.ts';
 import { describeHandover } from '../rebuild/describe-handover.ts';
-import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { PRIVATE_KEY } from '../rebuild/examine-secrets.ts';
 import { withArchiveChecks } from './systemd/rebuild/archive-release.ts';
 import { searchRestored } from './search-restored.ts';
 import { mapLostAddresses } from '../rebuild/lost-addresses.ts';
+import type { RebuildContext } from '../rebuild/context.ts';
+import { listServerWarnings } from '../rebuild/database-servers.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** A capture has to fit into one event of the audit log. */
 const CAPTURE_BYTES = 7_500;
@@ -52,7 +52,7 @@ function shorten(all: SiteHandover): SiteHandover {
 }
 
 /** With several servers, it is not known which of them a setting belongs to. */
-async function withWalDestination({ open }: TaskContext, paused: PausedJob[]): Promise<PausedJob[]> {
+async function withWalDestination({ open }: RebuildContext, paused: PausedJob[]): Promise<PausedJob[]> {
   const [archiving, ...others] = paused.filter(({ backup }) => backup?.is_wal);
   if (archiving === undefined || others.length > 0) return paused;
   const { findWalDestination } = await import('./wal-destination.ts');
@@ -61,7 +61,7 @@ async function withWalDestination({ open }: TaskContext, paused: PausedJob[]): P
 }
 
 /** Adds the private keys in the restored data to the stolen secrets. Returns an action item if some may be missing. */
-async function recordRestoredKeys(context: TaskContext): Promise<string[]> {
+async function recordRestoredKeys(context: RebuildContext): Promise<string[]> {
   if (context.records?.isAttack() !== true) return [];
   const { output = '', isComplete = true } =
     (await searchRestored(context, 'find_keys', () => PRIVATE_KEY.source)) ?? {};
@@ -72,10 +72,11 @@ async function recordRestoredKeys(context: TaskContext): Promise<string[]> {
   return ['Find and replace the private keys in the restored data, which could not all be listed'];
 }
 
-const isRenewalOffered = ({ values }: TaskContext): boolean => readValue(values, 'renewal_jobs') !== '';
+const isRenewalOffered = ({ values }: RebuildContext): boolean => readValue(values, 'renewal_jobs') !== '';
 
-export const handOver: Runner<'hand-over'> = async (context) => {
+export async function handOver(context: RebuildContext): Promise<void> {
   const { records, print } = context;
+  await context.begin('List the remaining work');
   const ofSite = await platformOf(context.snapshot()).handOver(context);
   const kept = [...(records?.listKeptData() ?? []), ...(ofSite.kept ?? [])];
   // The operator can take the offer to renew them until the cutover.
@@ -93,12 +94,12 @@ export const handOver: Runner<'hand-over'> = async (context) => {
   for (const line of describeHandover(all)) print(line);
   records?.openReturnToNormal(all);
   records?.raiseActionItems(handover.action_items);
-  return { captures: { [SITE_HANDOVER]: JSON.stringify(handover) } };
-};
+  context.capture({ [SITE_HANDOVER]: JSON.stringify(handover) });
+}
 
-export const moveSite: Runner<'move-site'> = async (context) => {
+export async function moveSite(context: RebuildContext): Promise<void> {
   const { records, system, settings, values, print } = context;
-  if (records === null) return {};
+  if (records === null) return;
   const name = readValue(context.values, 'target_name');
   context.store.recordHosts(system.system, [{ name, at: context.clock.now(), is_rebuild: true }]);
   if (isRenewalOffered(context)) records.raiseActionItems(await listRenewals(context));
@@ -110,15 +111,14 @@ export const moveSite: Runner<'move-site'> = async (context) => {
   if (typeof move === 'string') {
     print(move);
     records.recordMove(false);
-    return {};
+    return;
   }
   const { file, isSigned } = await records.moveSite(move.fields);
   print(`${file} now points at ${move.address}.${isSigned ? '' : ' It is not signed.'}`);
   const needsKey = settings.identity !== undefined;
   if (needsKey) print('snapshot.identity was removed, because the new site does not know that key.');
   records.recordMove(needsKey);
-  return {};
-};
+}
 
 /** The cutover waits for the search. */
 const SECONDS = 30;
@@ -129,7 +129,7 @@ type Found = Pick<SiteHandover, 'databases' | 'old_addresses' | 'unsearched'>;
  * Names the restored tables that have the address of a lost server. Data is never edited. A failure must not stop a
  * recovery, so it only makes the search incomplete.
  */
-async function findAddressesInDatabases(context: ContextOf<'hand-over'>): Promise<Found> {
+async function findAddressesInDatabases(context: RebuildContext): Promise<Found> {
   const { comparing, settings, signal } = context;
   const deployment = context.snapshot();
   const holders = [

@@ -10,12 +10,10 @@ import type { SelectedBaseline } from '../comparison/store.ts';
 import { hasAddress, parseHostMap } from '../rebuild/addresses.ts';
 import { compareData, type DataRows } from '../rebuild/compare-data.ts';
 import { pausedServices } from '../rebuild/paused-workloads.ts';
-import type { ContextOf, RunComparison } from '../rebuild/task.ts';
 import { mergeRestores } from '../comparison/backups/measured-restore.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import { describeError } from '../../contract/errors.ts';
 import { compareWithRestorePoint } from '../rebuild/catch-up.ts';
-import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { compareReachability } from '../comparison/host/compare-reachability.ts';
 import { listBaselineGaps, measureData } from './measure-system.ts';
 import { settleServices } from './settle-services.ts';
@@ -27,10 +25,12 @@ import type { Readers } from './measuring.ts';
 import { type BeforeStart, readDiskComparison } from './server/rebuild/disk-comparison.ts';
 import { compareServer } from './server/measure/compare-server.ts';
 import { listOwnedItems } from '../runbooks/system-file/cluster/database-owners.ts';
+import type { RunComparison, RebuildContext } from '../rebuild/context.ts';
+import { readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
 
-type RebuildContext = Pick<
-  ContextOf<'compare'>,
-  'snapshot' | 'settings' | 'isLive' | 'args' | 'env' | 'values' | 'clock' | 'print' | 'mask' | 'signal' | 'runDir'
+type MeasuringContext = Pick<
+  RebuildContext,
+  'snapshot' | 'settings' | 'isLive' | 'kube' | 'env' | 'values' | 'clock' | 'print' | 'mask' | 'signal' | 'runDir'
 >;
 
 export interface RebuildRows {
@@ -86,7 +86,7 @@ async function compareHost(
 
 /** @throws EngineError if the site cannot be read */
 export async function measureRebuild(
-  context: RebuildContext,
+  context: MeasuringContext,
   comparing: Pick<RunComparison, 'access' | 'restores' | 'acceptances'>,
   selected: SelectedBaseline,
   lostAddresses: readonly string[] = [],
@@ -160,7 +160,10 @@ export async function measureRebuild(
   }
 }
 
-function occasionOf({ snapshot, settings, isLive, values }: RebuildContext, beforeStart: BeforeStart | null): Occasion {
+function occasionOf(
+  { snapshot, settings, isLive, values }: MeasuringContext,
+  beforeStart: BeforeStart | null,
+): Occasion {
   const reverted = beforeStart?.reverted?.map((path) => `file:${path}`) ?? [];
   return {
     reference: 'production',

@@ -3,13 +3,13 @@ import type { ComparisonRow } from '../../contract/production-comparison.ts';
 import type { Deployment } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import type { Measurement } from '../comparison/measurement.ts';
-import type { ContextOf } from '../rebuild/task.ts';
 import type { HostAccess, SourceFolder } from '../snapshots/sources/host-access.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import type { Instance, Instances } from '../snapshots/sources/measure/services/instance.ts';
 import type { Subject } from '../snapshots/sources/script/read-script.ts';
 import type { SourceRequest } from '../snapshots/sources/source-request.ts';
 import type { DatabaseSearch, SearchRequest } from '../snapshots/sources/measure/databases/search-databases.ts';
+import type { RebuildContext } from '../rebuild/context.ts';
 
 /** What a reader cannot measure is returned as an entry with the reason. A reader only throws if the connection fails. */
 export interface Readers {
@@ -36,8 +36,8 @@ export interface Readers {
 /** Connects, and disconnects when the work ends. */
 export type WithReaders = <T>(signal: AbortSignal, work: (readers: Readers) => Promise<T>) => Promise<T>;
 
-/** A host is reached with `access`, and any other site with the arguments of the step `compare`. */
-export interface RebuiltSite<Settings extends SnapshotSettings> extends Pick<ContextOf<'compare'>, 'args' | 'env'> {
+/** A host is reached with `access`, and any other site with `kube`. */
+export interface RebuiltSite<Settings extends SnapshotSettings> extends Pick<RebuildContext, 'kube' | 'env'> {
   settings: Settings;
   access: HostAccess | null;
 }
@@ -52,7 +52,7 @@ export interface PlatformMeasuring<Settings extends SnapshotSettings> {
   production(folder: SourceFolder, request: SourceRequest<Settings>, isAdding: boolean): WithReaders | null;
   rebuilt(site: RebuiltSite<Settings>): WithReaders;
   /** Returns what the rebuild has changed on purpose, and the measurements therefore leave out. */
-  listChanges?(context: Pick<ContextOf<'compare'>, 'snapshot' | 'args' | 'values'>): ComparisonRow[];
+  listChanges?(context: Pick<RebuildContext, 'snapshot' | 'kube' | 'values'>): ComparisonRow[];
   /**
    * Returns the parts of which a baseline lacks too much to replace a health check. Missing if a baseline with services
    * normally has everything else too.

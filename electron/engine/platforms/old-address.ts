@@ -6,8 +6,8 @@ import { different, notCompared } from '../comparison/rows.ts';
 import type { MeasuredSites } from '../comparison/sites/measured.ts';
 import type { AddressMap } from '../rebuild/addresses.ts';
 import { mapLostAddresses } from '../rebuild/lost-addresses.ts';
-import type { TaskContext } from '../rebuild/task.ts';
 import { type SearchResult, searchRestored } from './search-restored.ts';
+import type { RebuildContext } from '../rebuild/context.ts';
 
 const MAX_FILES = 10;
 
@@ -41,7 +41,7 @@ interface AddressSearch {
  * Resolves once the lost addresses are known, so that the rebuild is measured while its files are searched. A rehearsal has
  * production's addresses, so nothing is lost there.
  */
-export async function startAddressSearch(context: TaskContext): Promise<AddressSearch> {
+export async function startAddressSearch(context: RebuildContext): Promise<AddressSearch> {
   if (!context.isLive) return { lost: [], rows: Promise.resolve([]) };
   const listLost = (own: string[]): string[] => Object.keys(mapLostAddresses(context, own));
   const known = Promise.withResolvers<string[]>();
@@ -54,7 +54,7 @@ export async function startAddressSearch(context: TaskContext): Promise<AddressS
   return { lost, rows: search.then((result) => (result === null ? [] : describeMentions(context, result))) };
 }
 
-function describeMentions(context: TaskContext, result: SearchResult): ComparisonRow[] {
+function describeMentions(context: RebuildContext, result: SearchResult): ComparisonRow[] {
   const lost = mapLostAddresses(context, result.hostAddresses);
   const mentions = [...result.output.matchAll(/^(\/.*?):(\d+):([\da-f.:]+)$/gmu)]
     .map(([, path = '', line = '', address = '']) => ({ path, line, address }))

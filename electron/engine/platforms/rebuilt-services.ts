@@ -1,11 +1,10 @@
 /** Reads the state and the logs of the services on a rebuilt host, to explain why a step fails. */
 import { EngineError } from '../../contract/errors.ts';
-import type { RebuiltServices, TaskContext } from '../rebuild/task.ts';
 import type { Instance } from '../snapshots/sources/measure/services/instance.ts';
 import { describeServices, selectInstance } from '../snapshots/sources/measure/services/measure-services.ts';
 import { platformOf } from './registry.ts';
 import type { Readers } from './measuring.ts';
-import { parseTaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
+import type { RebuiltServices, RebuildContext } from '../rebuild/context.ts';
 
 /** A failed explanation must not replace the failure that it explains. */
 async function orNothing<T>(signal: AbortSignal, read: () => Promise<T[]>): Promise<T[]> {
@@ -19,14 +18,14 @@ async function orNothing<T>(signal: AbortSignal, read: () => Promise<T[]>): Prom
 
 /** Adds `services` to the context. It logs in once, and only if they are read. */
 export async function withRebuiltServices<T>(
-  context: TaskContext,
-  work: (context: TaskContext) => Promise<T>,
+  context: RebuildContext,
+  work: (context: RebuildContext) => Promise<T>,
 ): Promise<T> {
   const { comparing, mask, settings, signal } = context;
   const { measuring } = platformOf(settings);
   const access = comparing?.access ?? null;
   if (access === null || mask === undefined) return work(context);
-  const withReaders = measuring.rebuilt({ ...context, access, args: parseTaskArgs('compare', {}) });
+  const withReaders = measuring.rebuilt({ ...context, access });
   const login = Promise.withResolvers<Readers>();
   const finished = Promise.withResolvers<void>();
   let session: Promise<void> | undefined;

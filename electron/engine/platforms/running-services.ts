@@ -7,11 +7,11 @@ import { writeFileDurably } from '../base/files/durable-file.ts';
 import type { Compared, Occasion } from '../comparison/occasion.ts';
 import { findExemption, isUp, pairServices } from '../comparison/services/judge-state.ts';
 import { isMeasuredService, type MeasuredServices } from '../comparison/services/measured.ts';
-import type { ContextOf, TaskContext } from '../rebuild/task.ts';
 import type { MeasureRequest } from '../snapshots/sources/measure/request.ts';
 import { platformOf } from './registry.ts';
+import type { RebuildContext } from '../rebuild/context.ts';
 
-type Place = Pick<TaskContext, 'runDir' | 'snapshot'>;
+type Place = Pick<RebuildContext, 'runDir' | 'snapshot'>;
 
 const fileOf = ({ runDir, snapshot }: Place): string => join(runDir, `running-${snapshot().system}.json`);
 
@@ -23,7 +23,7 @@ export function noteRunningServices(place: Place, services: Compared<MeasuredSer
 }
 
 /** @throws EngineError if the site cannot be read */
-export async function listStoppedServices(context: ContextOf<'compare'>): Promise<string[]> {
+export async function listStoppedServices(context: RebuildContext): Promise<string[]> {
   const { comparing, settings, clock, signal } = context;
   const baseline = comparing?.baseline()?.baseline;
   if (comparing === undefined || baseline === undefined || !existsSync(fileOf(context))) return [];

@@ -1,9 +1,9 @@
 /** Searches the small files in the volumes and folders of a rebuilt host. */
 import { scriptFile } from '../base/shell/script-file.ts';
-import type { TaskContext } from '../rebuild/task.ts';
 import { readHostFacts } from '../snapshots/sources/host-facts.ts';
 import { ProductionHost } from '../snapshots/sources/production-host.ts';
 import { platformOf } from './registry.ts';
+import type { RebuildContext } from '../rebuild/context.ts';
 
 const VERBS = scriptFile(new URL('./search-restored.sh', import.meta.url));
 
@@ -18,7 +18,7 @@ export interface SearchResult {
  * @param patternFor Receives the host's IP addresses. Nothing is searched if it returns an empty string.
  */
 export async function searchRestored(
-  context: TaskContext,
+  context: RebuildContext,
   verb: 'find_addresses' | 'find_keys',
   patternFor: (hostAddresses: string[]) => string,
 ): Promise<SearchResult | null> {

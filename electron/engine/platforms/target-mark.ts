@@ -7,15 +7,15 @@ import { EngineError } from '../../contract/errors.ts';
 import { shellWord } from '../../contract/quoting.ts';
 import { formatUtcDateTime, iso } from '../../contract/wording.ts';
 import { textAt } from '../base/files/foreign-yaml.ts';
-import type { RebuildRecords } from '../rebuild/task.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
-import { findValue } from '../runbooks/system-file/rebuild/task-values.ts';
-import { Cluster, type ClusterContext } from './kubernetes/rebuild/cluster.ts';
-import { KEPT_MARK } from './kubernetes/steps/cluster-access.ts';
+import { Cluster } from './kubernetes/rebuild/cluster.ts';
+import type { RebuildRecords, RebuildContext } from '../rebuild/context.ts';
+import { findValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import { KEPT_MARK } from './kubernetes/own-marks.ts';
 
 export type MarkedTarget = Pick<
-  ClusterContext,
-  'args' | 'env' | 'signal' | 'run' | 'values' | 'settings' | 'system' | 'clock'
+  RebuildContext,
+  'kube' | 'env' | 'signal' | 'host' | 'values' | 'settings' | 'system' | 'clock'
 >;
 
 export interface TargetOwner {
@@ -33,7 +33,7 @@ const LONGEST_TEXT = 300;
 /** Neither a snapshot nor a backup may carry a mark to another cluster. */
 const LABELS = { [KEPT_MARK]: 'owner', 'velero.io/exclude-from-backup': 'true' };
 
-const isCluster = ({ args }: MarkedTarget): boolean => args.namespace !== '';
+const isCluster = ({ kube }: MarkedTarget): boolean => kube.namespace !== '';
 
 /** Several systems can share a target, but only one whole server fits on it. */
 function prefixOf({ settings, system }: MarkedTarget): string {
@@ -47,7 +47,7 @@ async function listMarks(target: MarkedTarget): Promise<string[] | null> {
     return marks?.map((mark) => `${textAt(mark, 'metadata', 'name')} ${textAt(mark, 'data', 'owner')}`) ?? null;
   }
   const loop = 'for mark in blackstart-owner*; do printf "%s %s\\n" "$mark" "$(readlink "$mark")"; done';
-  const { stdout } = await target.run({ bytes: Buffer.from(`cd ${FOLDER} && ${loop} && echo ${END_OF_MARKS}\n`) });
+  const { stdout } = await target.host.shell(`cd ${FOLDER} && ${loop} && echo ${END_OF_MARKS}`);
   const lines = stdout.trim().split('\n');
   return lines.at(-1) === END_OF_MARKS ? lines : null;
 }
@@ -85,7 +85,7 @@ async function createMark(target: MarkedTarget, name: string, owner: string): Pr
     const { problem } = await new Cluster(target).ask(['create', '--filename=-'], JSON.stringify(mark));
     return problem ?? '';
   }
-  const { error } = await target.run({ bytes: Buffer.from(`ln -sn ${shellWord(owner)} ${FOLDER}/${name}\n`) });
+  const { error } = await target.host.shell(`ln -sn ${shellWord(owner)} ${FOLDER}/${name}`);
   return error;
 }
 
@@ -100,7 +100,7 @@ export async function claimTarget(
   { run, by }: Pick<RebuildRecords, 'run' | 'by'>,
   from = findValue(target.values, 'target_owner'),
 ): Promise<TargetOwner | null> {
-  const namespace = isCluster(target) ? await new Cluster(target).tryGet([`namespace/${target.args.namespace}`]) : null;
+  const namespace = isCluster(target) ? await new Cluster(target).tryGet([`namespace/${target.kube.namespace}`]) : null;
   if (namespace?.length === 0) return null;
   const before = await readOwner(target);
   if (before !== null && (before.run === run || before.text !== from)) return before;

@@ -10,6 +10,8 @@ import { modelOf, runtimeFacts } from '../runbooks/system-file/platforms/models.
 import { needsOf } from '../../contract/links.ts';
 import { isPrivate } from '../base/platform/socket-address.ts';
 import { parseHostAddress } from '../../contract/host-address.ts';
+import { readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { RebuildContext } from './context.ts';
 
 export type AddressMap = Record<string, string>;
 
@@ -164,3 +166,7 @@ export function planAddresses(
   });
   return { map, findings: [...findings, ...warnOfNames(snapshot, chosen)] };
 }
+
+/** Returns the new address for each old one, as the check of the target has resolved them. */
+export const addressesOf = ({ values }: Pick<RebuildContext, 'values'>): AddressMap =>
+  parseAddressMap(readValue(values, 'address_map')) ?? {};

@@ -9,9 +9,9 @@ import { readJumpHosts } from '../backups/sources/store-jump-hosts.ts';
 import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
 import { type AddressMap, mapMovedHost, reachedAddresses } from './addresses.ts';
-import type { TaskContext } from './task.ts';
+import type { RebuildContext } from './context.ts';
 
-interface Request extends Pick<TaskContext, 'store' | 'system' | 'hosts'> {
+interface Request extends Pick<RebuildContext, 'store' | 'system' | 'hosts'> {
   snapshot: Snapshot;
   /** The other systems of the recovery. */
   otherSystems: readonly string[];

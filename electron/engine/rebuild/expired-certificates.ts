@@ -4,9 +4,9 @@ import type { Snapshot } from '../../contract/snapshot.ts';
 import { covers } from '../checks/readiness/judge-certificate.ts';
 import { type ExpiredCertificate, findExpiredCertificates } from '../snapshots/checks/judge-tls.ts';
 import { warning } from './findings.ts';
-import type { TaskContext } from './task.ts';
 import { runtimeFacts } from '../runbooks/system-file/platforms/models.ts';
-import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { RebuildContext } from './context.ts';
 
 const MAX_CERTIFICATES = 5;
 const TITLE_CHARACTERS = 200;
@@ -30,14 +30,14 @@ export async function checkCertificates(snapshot: Snapshot, now: number): Promis
   });
 }
 
-const checkedHostOf = ({ values }: TaskContext): string =>
+const checkedHostOf = ({ values }: RebuildContext): string =>
   URL.parse(readValue(values, 'health_url'))?.hostname.replace(/[[\]]/gu, '') ?? '';
 
-export const isOfHealthCheck = (context: TaskContext, { leaf }: ExpiredCertificate): boolean =>
+export const isOfHealthCheck = (context: RebuildContext, { leaf }: ExpiredCertificate): boolean =>
   covers(leaf, checkedHostOf(context));
 
 /** Returns action items. What the health check saw counts for more than the snapshot. */
-export async function listRenewals(context: TaskContext): Promise<string[]> {
+export async function listRenewals(context: RebuildContext): Promise<string[]> {
   const snapshot = context.snapshot();
   const seen = findValue(context.values, HEALTH_CERTIFICATE);
   const expired = await findExpiredCertificates(snapshot, context.clock.now());

@@ -13,11 +13,12 @@ import { judgeDisks, judgePorts, judgeProcessor, judgePrograms, measureDisks } f
 import type { CheckRequest, HostPlatform, SnapshotFiles, TargetReport } from './platform.ts';
 import { offerPackages } from './offer-packages.ts';
 import { judgeProvisions, listProvisions, testProvisions } from './provisions.ts';
-import type { CommandResult } from './task.ts';
 import { CORRECTED_PROGRAMS, DNS_PROGRAMS } from '../../contract/dns-correction.ts';
 import { BaselineStore } from '../comparison/store.ts';
 import { modelOf } from '../runbooks/system-file/platforms/models.ts';
 import { listAdmittingHosts } from './admitting-hosts.ts';
+import { readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { CommandResult } from './host.ts';
 
 const PUBLIC_KEY = /^[\w-]{1,40} [\w+/=]{1,1400}$/u;
 const ROOTLESS_LOGIN = 'For rootless Docker, start the daemon as this account, and run "docker context use rootless".';
@@ -28,12 +29,11 @@ export async function inspectHost(
   files: SnapshotFiles,
 ): Promise<TargetReport> {
   const { store, snapshot, settings, system, wasEmpty, hasTenants, otherSystems = [] } = request;
+  const addresses = readValue(request.values, 'addresses');
   const unstarted = otherSystems.flatMap((other) => store.latest(other) ?? []);
-  const provisions = request.isLive
-    ? listProvisions(snapshot, settings, { addresses: request.args.addresses, unstarted })
-    : [];
+  const provisions = request.isLive ? listProvisions(snapshot, settings, { addresses, unstarted }) : [];
   const tests = [...platform.inspection(snapshot), ...testProvisions(provisions)];
-  const answer = await request.run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
+  const answer = await request.host.shell(inspectionScript(snapshot, tests));
   const facts = new HostFacts(answer.stdout);
   if (!answer.ok || !facts.isComplete) {
     const login = explainLogin(answer, usesRootlessDocker(settings));
@@ -45,7 +45,7 @@ export async function inspectHost(
   const disks = measureDisks(inspected, report);
   const withFiles = report.hasOwnFiles === true ? [] : facts.all('filled');
   const filled = withFiles.flatMap(([index]) => dataFolders(snapshot)[Number(index)]?.name ?? []);
-  const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, request.args.addresses);
+  const { map, findings } = planAddresses(snapshot, (await files) ?? [], facts, addresses);
   const offer = await offerPackages(request, facts, [...judgePrograms(inspected, system), ...report.findings]);
   const target = (await resolveHost(request.hosts?.now.host ?? null)) ?? facts.addresses[0] ?? null;
   const moves = { snapshot, store, system, hosts: request.hosts, otherSystems, addresses: map, target: target ?? '' };

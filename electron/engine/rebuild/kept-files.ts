@@ -1,4 +1,7 @@
-/** Tells a host which files are about to be replaced, and lists the copies that it has kept. */
+/**
+ * Copies the files that a rebuild is about to replace, and lists the copies. They are in a private folder of their own,
+ * because a copy next to its original would be read as configuration in conf.d, sites-enabled or cron.d.
+ */
 import { createHash, type Hash, hash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { posix } from 'node:path';
@@ -6,10 +9,21 @@ import { EngineError } from '../../contract/errors.ts';
 import type { KeptItem } from '../../contract/rebuild.ts';
 import { readMembers } from '../backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../backups/layers/byte-source.ts';
+import { script } from '../databases/core/load-target.ts';
 import { nonEmptyLines } from '../base/files/characters.ts';
-import { LINK_SUFFIX, listKeptScript } from '../runbooks/system-file/rebuild/keep-files.ts';
 import type { ConfigFile } from '../snapshots/store/source.ts';
-import type { ContextOf, RebuildTask, TaskContext } from './task.ts';
+import { scriptFile } from '../base/shell/script-file.ts';
+import { FIND_STATE_FOLDER } from '../runbooks/system-file/rebuild/paused-services.ts';
+import type { RebuildContext } from './context.ts';
+import { textInput, RebuildProblem } from './host.ts';
+
+const FIND_COPIES = ['set -e', FIND_STATE_FOLDER, 'd=$d/blackstart-kept/$1'];
+
+/** A link is kept as a file that names its target. A real link could lead other copies out of the private folder. */
+const LINK_SUFFIX = '.symlink';
+
+const KEEP = [...FIND_COPIES, `link_suffix=${LINK_SUFFIX}`, scriptFile(new URL('./keep-files.sh', import.meta.url))];
+const LIST = [...FIND_COPIES, '[ ! -d "$d" ] || find "$d" -mindepth 2 -type f -print0'];
 
 interface NewFile {
   path: string;
@@ -46,21 +60,24 @@ export async function digestArchive(file: string): Promise<NewFile[]> {
 
 const escapePath = (path: string): string => path.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
 
-/** Returns the task for `keepFiles`. A throwaway host has nothing to keep. */
-export function keepTask<Args>(listNewFiles: (context: TaskContext<Args>) => Promise<NewFile[]>): RebuildTask<Args> {
-  return async (context) => {
-    const files = context.isLive ? await listNewFiles(context) : [];
-    if (files.length === 0) return {};
-    const lines = files.map(({ digest, path }) => `${digest} ${escapePath(path)}\n`);
-    const { ok, stdout, error } = await context.run({ bytes: Buffer.from(lines.join('')) });
-    for (const line of nonEmptyLines(stdout)) context.print(line);
-    return ok ? {} : { problem: `The existing files could not be copied, so they were not replaced. ${error}` };
-  };
+export async function keepFiles(
+  { host, system, begin, print }: RebuildContext,
+  files: readonly NewFile[],
+): Promise<void> {
+  if (files.length === 0) return;
+  await begin('Keep a copy of each file that will be replaced');
+  const lines = files.map(({ digest, path }) => `${digest} ${escapePath(path)}\n`);
+  const { ok, stdout, error } = await host.try(script(KEEP, system.system), textInput(lines.join('')));
+  for (const line of nonEmptyLines(stdout)) print(line);
+  if (!ok) throw new RebuildProblem(`The existing files could not be copied, so they were not replaced. ${error}`);
 }
 
-/** @throws EngineError `bad` */
-export async function listKeptFiles({ run, system }: ContextOf<'hand-over'>): Promise<KeptItem[]> {
-  const { ok, stdout, error } = await run({ bytes: Buffer.from(`${listKeptScript(system.system)}\n`) });
+/**
+ * Also lists the copies of earlier attempts and rebuilds.
+ * @throws EngineError `bad`
+ */
+export async function listKeptFiles({ host, system }: RebuildContext): Promise<KeptItem[]> {
+  const { ok, stdout, error } = await host.try(script(LIST, system.system));
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   const copies = stdout.split('\0').slice(0, -1);
   return copies.toSorted().map((copy) => ({

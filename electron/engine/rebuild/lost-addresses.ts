@@ -1,14 +1,14 @@
 /** The addresses that the servers of a live recovery no longer have. */
 import { isIP } from 'node:net';
-import { readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { type AddressMap, mapMovedHost, parseHostMap, reachedAddresses } from './addresses.ts';
-import type { TaskContext } from './task.ts';
+import { readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { RebuildContext } from './context.ts';
 
 /**
  * Returns the addresses of the other replaced servers whose family the new ones lack. The parameter `addresses` has all others.
  * A server that has been cut over may already have a snapshot of its new host, so each snapshot is asked.
  */
-function listWithoutSuccessor({ records, store }: TaskContext, moves: AddressMap): string[] {
+function listWithoutSuccessor({ records, store }: RebuildContext, moves: AddressMap): string[] {
   const servers = (records?.listOtherSystems() ?? []).flatMap((system) => store.list(system).map(reachedAddresses));
   return servers.flatMap((addresses) => {
     const moved = addresses.filter((old) => (moves[old] ?? old) !== old);
@@ -20,7 +20,7 @@ function listWithoutSuccessor({ records, store }: TaskContext, moves: AddressMap
  * Maps each lost address to its successor, or to an empty string if that is not known.
  * @param hostAddresses Those on the new server's interfaces.
  */
-export function mapLostAddresses(context: TaskContext, hostAddresses: string[]): AddressMap {
+export function mapLostAddresses(context: RebuildContext, hostAddresses: string[]): AddressMap {
   const { snapshot, values } = context;
   const own = reachedAddresses(snapshot());
   const target = readValue(values, 'target_address');

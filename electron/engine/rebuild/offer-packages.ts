@@ -9,22 +9,20 @@ import { passed } from './findings.ts';
 import { HostFacts } from './host-facts.ts';
 import type { CheckRequest } from './platform.ts';
 import { listUnreviewedPackages } from './unreviewed-packages.ts';
-import { findValue } from '../runbooks/system-file/rebuild/task-values.ts';
+import { findValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import { Host } from './host.ts';
 
 const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
 const HOW_TO_CONSENT = 'The recovery installs it if you accept the offer before the start. Otherwise:';
 
 /** The braces make the shell read the whole script before a package can consume its input. */
-export function packageScript(
-  call: 'list_installable' | 'install_packages',
-  names: readonly string[],
-): { bytes: Buffer } {
-  return { bytes: Buffer.from(['{', FUNCTIONS, shellCommand([call, ...names]), '} </dev/null\n'].join('\n')) };
+export function packageScript(call: 'list_installable' | 'install_packages', names: readonly string[]): string {
+  return ['{', FUNCTIONS, shellCommand([call, ...names]), '} </dev/null'].join('\n');
 }
 
-export async function listInstallable(run: CheckRequest['run'], names: readonly string[]): Promise<string[]> {
+export async function listInstallable(host: Host, names: readonly string[]): Promise<string[]> {
   if (names.length === 0) return [];
-  const { stdout } = await run(packageScript('list_installable', names));
+  const { stdout } = await host.shell(packageScript('list_installable', names));
   const available = new HostFacts(stdout).all('installable').flat();
   return names.filter((name) => available.includes(name));
 }
@@ -37,14 +35,14 @@ function withProvided(finding: RebuildFinding, provided: readonly string[]): Reb
 }
 
 export async function offerPackages(
-  { run, isLive, isPreflight, values, store, snapshot, provided = [] }: CheckRequest,
+  { host, isLive, isPreflight, values, store, snapshot, provided = [] }: CheckRequest,
   facts: HostFacts,
   found: readonly RebuildFinding[],
 ): Promise<Pick<RebuildCheck, 'findings' | 'installable'>> {
   const findings = found.map((finding) => withProvided(finding, provided));
   const missing = [...new Set(findings.flatMap(({ packages = [] }) => packages))].filter(isPackageName);
   if (!isLive || !facts.isRoot || missing.length === 0) return { findings };
-  const available = await listInstallable(run, missing);
+  const available = await listInstallable(host, missing);
   const unreviewed = listUnreviewedPackages(store, snapshot);
   const withOffer = (finding: RebuildFinding): RebuildFinding => {
     const { packages, fix } = finding;

@@ -16,22 +16,24 @@ import {
   withHost,
 } from '../runbooks/system-file/health-check-address.ts';
 import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
-import { findValue, readValue } from '../runbooks/system-file/rebuild/task-values.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';
 import { isProvidedBy } from '../snapshots/links/provides.ts';
 import { ownAddresses, parseAddressMap } from './addresses.ts';
-import { findEndpoint, requestPage } from './health-tasks.ts';
 import { inspectHost } from './inspect-host.ts';
-import { installTasks } from './install-tasks.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
-import type { ContextOf, Runners, SiteMove, TaskContext, TaskResult } from './task.ts';
 import { listKeptFiles } from './kept-files.ts';
 import { installKnownPackages, installReviewedPackages } from './install-packages.ts';
 import { mergeRecords } from '../../contract/handover-lists.ts';
 import { listAdmittingHosts } from './admitting-hosts.ts';
 import { resolveRecord } from './resolve-record.ts';
+import { modelOf } from '../runbooks/system-file/platforms/models.ts';
+import { findValue, readValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { SiteMove, RebuildContext } from './context.ts';
+import { inTurn } from './host-queues.ts';
+import { RebuildProblem } from './host.ts';
+import { requestPage, findHostEndpoint, parsePageUrl } from './request-page.ts';
 
 // Starts the paused tunnels and VPNs of a live rebuild: after the cutover, or at the hand-over if another system needs them.
 
@@ -43,7 +45,7 @@ function listUsedServices({ kind, found_by: foundBy, name, at }: Need): string[]
   return 'container' in at ? [name, at.service] : [name];
 }
 
-function listTunnels({ snapshot: get, records, store }: TaskContext): Record<'needed' | 'others', string[]> {
+function listTunnels({ snapshot: get, records, store }: RebuildContext): Record<'needed' | 'others', string[]> {
   const snapshot = get();
   const tunnels = snapshot.workloads.filter(isPausedTunnel).map(({ name }) => name);
   if (tunnels.length === 0 || records === null) return { needed: [], others: tunnels };
@@ -56,45 +58,59 @@ function listTunnels({ snapshot: get, records, store }: TaskContext): Record<'ne
   };
 }
 
-function markTunnels(context: TaskContext, paused: readonly PausedJob[]): PausedJob[] {
+function markTunnels(context: RebuildContext, paused: readonly PausedJob[]): PausedJob[] {
   const { others } = listTunnels(context);
   return paused.map((job) => (others.includes(job.name) ? { ...job, effect: 'tunnel' } : job));
 }
 
-async function startTunnels(context: ContextOf<'start-tunnels'>, paused: readonly PausedJob[]): Promise<TaskResult> {
-  const { args, records, run, print } = context;
-  if (records === null) return {};
-  const { needed, others } = listTunnels(context);
-  const due = args.at === 'cutover' && records.isCutOver() ? [...needed, ...others] : needed;
+async function startTunnels(
+  context: RebuildContext,
+  paused: readonly PausedJob[],
+  due: readonly string[],
+): Promise<void> {
+  const { records, host, begin, print } = context;
+  if (records === null) return;
   for (const { name, release } of paused.filter((job) => due.includes(job.name))) {
-    const start = async (): Promise<boolean> => (await run({ bytes: Buffer.from(`${release}\n`) }, TIMEOUT_MS)).ok;
+    await begin('Start the paused tunnels and VPNs');
+    const start = async (): Promise<boolean> => (await host.shell(release, { timeoutMs: TIMEOUT_MS })).ok;
     // The command's output can quote the tunnel's token.
     if (!(await records.release(name, start)))
-      return { problem: `The tunnel ${name} did not start. To see the cause, run this on the new server: ${release}` };
+      throw new RebuildProblem(
+        `The tunnel ${name} did not start. To see the cause, run this on the new server: ${release}`,
+      );
     print(`The tunnel ${name} was started.`);
   }
-  return {};
 }
 
 /** @param listOwnWork What only this platform adds to the hand-over. */
 export function onHost(
   platform: HostPlatform,
-  listOwnWork?: (context: TaskContext) => Promise<Partial<SiteHandover>>,
+  listOwnWork?: (context: RebuildContext) => Promise<Partial<SiteHandover>>,
 ): PlatformRebuild {
-  const listRemainingWork = (context: TaskContext) => ({
+  const listRemainingWork = (context: RebuildContext) => ({
     dns: listDnsRecords(context),
     paused: markTunnels(context, platform.paused(context)),
   });
-  const shared: Runners<'host' | 'files'> = {
-    ...installTasks(platform),
-    'install-packages': (context) => installKnownPackages(platform, context),
-    'install-reviewed-packages': (context) => installReviewedPackages(platform, context),
-    'start-tunnels': (context) => startTunnels(context, platform.paused(context)),
-    'health-endpoint': findEndpoint,
-    'health-request': requestPage,
-  };
   return {
-    tasks: { ...shared, ...platform.tasks },
+    ...platform,
+    async beforeCheck(context) {
+      await platform.beforeCheck?.(context);
+      await inTurn(context, 'packages', () => installKnownPackages(platform, context));
+    },
+    async installSoftware(context) {
+      // Only a snapshot without containers names packages. They come before the accounts, because they create some.
+      if (!modelOf(context.settings).hasContainers)
+        await inTurn(context, 'packages', () => installReviewedPackages(platform, context));
+      await platform.installSoftware(context);
+    },
+    requestPage: (context, page) => requestPage(context, page, findHostEndpoint(context, parsePageUrl(page))),
+    afterHandOver: (context) => startTunnels(context, platform.paused(context), listTunnels(context).needed),
+    async afterCutover(context) {
+      const { needed, others } = listTunnels(context);
+      const due = context.records?.isCutOver() === true ? [...needed, ...others] : needed;
+      await startTunnels(context, platform.paused(context), due);
+      await platform.afterCutover?.(context);
+    },
     inspect: (request, files) => inspectHost(platform, request, files),
     probeOldSite: probeOldHost,
     async handOver(context) {
@@ -116,7 +132,7 @@ export function onHost(
   };
 }
 
-function listAdmittingHostsOfRun({ snapshot, store, system, hosts, records, values }: TaskContext): string[] {
+function listAdmittingHostsOfRun({ snapshot, store, system, hosts, records, values }: RebuildContext): string[] {
   const addresses = parseAddressMap(readValue(values, 'address_map')) ?? {};
   const target = readValue(values, 'target_address');
   const otherSystems = records?.listOtherSystems() ?? [];
@@ -137,7 +153,7 @@ export function hostNames({ system, certificates, links }: Snapshot, healthUrl: 
   );
 }
 
-function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
+function listDnsRecords(context: RebuildContext): SiteHandover['dns'] {
   const now = readValue(context.values, 'target_address');
   const known = [context.hosts?.old.host ?? '', ...ownAddresses(context.snapshot())].filter((one) => isIP(one) !== 0);
   const old = known.find((one) => isIP(one) === isIP(now) && isPrivate(one) === isPrivate(now)) ?? '';
@@ -153,18 +169,18 @@ function listDnsRecords(context: TaskContext): SiteHandover['dns'] {
 }
 
 /** The host is asked if the SSH config selects the user, or if the login may have its own Docker daemon. */
-async function usesSudo({ system, settings, run }: ContextOf<'move-site'>, destination: string): Promise<boolean> {
-  const host = system.places?.[settings.on];
-  if (typeof host !== 'object' || !('ssh' in host) || host.sudo !== true) return false;
+async function usesSudo({ system, settings, host }: RebuildContext, destination: string): Promise<boolean> {
+  const place = system.places?.[settings.on];
+  if (typeof place !== 'object' || !('ssh' in place) || place.sudo !== true) return false;
   const isEvident = destination.includes('@') && !usesRootlessDocker(settings);
   if (isEvident) return !destination.startsWith('root@');
-  const { ok, stdout, error } = await run();
+  const { ok, stdout, error } = await host.try(['sh', '-c', 'echo "$SUDO_USER"']);
   if (!ok) throw new EngineError('bad', error, { hint: 'Fix the cause on the target, then retry.' });
   return stdout.trim() !== '';
 }
 
 /** A host name follows its DNS record. An IP address would keep sending the check of a restore to the old server. */
-function moveHealthCheck({ system, defaults, values }: TaskContext, old: string): SiteMove['fields'] {
+function moveHealthCheck({ system, defaults, values }: RebuildContext, old: string): SiteMove['fields'] {
   const now = readValue(values, 'target_address');
   if (isIP(old) === 0 || isLoopback(old) || now === '' || now === old) return [];
   return listAddressFields(system).flatMap(({ path, word }) => {
@@ -174,7 +190,7 @@ function moveHealthCheck({ system, defaults, values }: TaskContext, old: string)
   });
 }
 
-async function moveHost(context: ContextOf<'move-site'>): Promise<SiteMove | string> {
+async function moveHost(context: RebuildContext): Promise<SiteMove | string> {
   const { hosts, settings, values } = context;
   // An empty server at the old address is a new one, which does not know the read-only key.
   const hasLostKey = settings.identity !== undefined && findValue(values, 'target_occupied') === 'false';
@@ -198,7 +214,7 @@ async function moveHost(context: ContextOf<'move-site'>): Promise<SiteMove | str
  * @param own What the DNS servers on this host answer with a new address.
  */
 async function sortServedRecords(
-  { snapshot, values }: TaskContext,
+  { snapshot, values }: RebuildContext,
   records: readonly DnsRecord[],
   own: readonly DnsRecord[],
 ): Promise<Pick<SiteHandover, 'dns' | 'served_dns'>> {

@@ -1,20 +1,20 @@
-/** The part of a `Platform` that rebuilds it once the snapshot is known. Its `RebuildTarget` compiles the steps. */
+/** The part of a `Platform` that rebuilds it once the snapshot is known. */
 import type { OldSiteProbe, RebuildCheck, RebuildFinding, SiteHandover } from '../../contract/rebuild.ts';
 import type { DataItem, Snapshot } from '../../contract/snapshot.ts';
 import type { SnapshotSettings } from '../../contract/system.ts';
 import type { OutsideDatabase } from '../runbooks/system-file/cluster/outside-databases.ts';
-import type { ConfigFile, OpenedSnapshot } from '../snapshots/store/source.ts';
+import type { OpenedSnapshot } from '../snapshots/store/source.ts';
 import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { HostFacts } from './host-facts.ts';
-import type { CommandResult, ContextOf, SiteMove, SomeRunners, TaskContext } from './task.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
-import type { TaskArgs } from '../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { ProductionHost } from '../snapshots/sources/production-host.ts';
+import { PageRequest } from '../../contract/engine-work.ts';
+import type { SiteMove, RebuildContext } from './context.ts';
+import type { CommandResult } from './host.ts';
 
-/** `run` runs `sh -s` on a host. */
 export interface CheckRequest extends Pick<
-  ContextOf<'check-target'>,
-  'store' | 'settings' | 'system' | 'run' | 'args' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
+  RebuildContext,
+  'store' | 'settings' | 'system' | 'host' | 'kube' | 'values' | 'env' | 'hosts' | 'defaults' | 'isLive' | 'signal'
 > {
   snapshot: Snapshot;
   /** If omitted, the sizes in the snapshot are used, and this laptop is not checked. */
@@ -46,9 +46,8 @@ export interface CheckRequest extends Pick<
 
 export interface ProbeRequest extends Pick<
   CheckRequest,
-  'snapshot' | 'system' | 'settings' | 'hosts' | 'defaults' | 'env' | 'signal'
+  'snapshot' | 'system' | 'settings' | 'hosts' | 'defaults' | 'kube' | 'env' | 'signal'
 > {
-  args: TaskArgs['old-site'];
   /** The new host may have taken over one of the old IP addresses. */
   findTargetAddress: () => Promise<string | null>;
 }
@@ -61,24 +60,47 @@ export interface TargetReport extends Omit<RebuildCheck, 'snapshot' | 'changes' 
   content: Pick<PlatformReport, 'present' | 'foreign' | 'running' | 'remote'> | null;
 }
 
-export interface PlatformRebuild {
-  /**
-   * The `Runners` of the platform's groups of tasks. Each must be repeatable, because a step that is retried or
-   * resumed starts again at its first action.
-   */
-  tasks: SomeRunners;
+/** In the order of a rebuild. Each must be repeatable, because a step that is retried or resumed starts over. */
+export interface RebuildVerbs {
+  /** Runs after the snapshot is selected. It only installs the packages that the operator has agreed to. */
+  beforeCheck?(context: RebuildContext): Promise<void>;
+  /** Makes the later steps use the databases that RDS has restored. */
+  useManagedDatabases?(context: RebuildContext): Promise<void>;
+  /** Lets the restores start while the other images load. */
+  loadDatabaseImages?(context: RebuildContext): Promise<void>;
+  /** Installs images, packages or programs. Its verb in a runbook is `load-images`. */
+  installSoftware(context: RebuildContext): Promise<void>;
+  /** Stops whatever runs of the system, then installs configuration and secrets, and creates what files are restored into. */
+  install(context: RebuildContext): Promise<void>;
+  /** Only starts the servers. Waiting for them and creating their accounts is the same for all platforms. */
+  startDatabases?(context: RebuildContext): Promise<void>;
+  /** Runs the `imports` of the system file, and starts the services that they need. */
+  importBackups?(context: RebuildContext): Promise<void>;
+  /** Starts everything that is not paused. */
+  start(context: RebuildContext): Promise<void>;
+  /** Runs when the other servers of the site have started. */
+  beforeComparison?(context: RebuildContext): Promise<void>;
+  beforeHandOver?(context: RebuildContext): Promise<void>;
+  afterHandOver?(context: RebuildContext): Promise<void>;
+  /** Runs once the operator has confirmed the cutover. */
+  afterCutover?(context: RebuildContext): Promise<void>;
+}
+
+export interface PlatformRebuild extends RebuildVerbs {
+  /** Sends the request of a health check to the new site, whatever DNS says. */
+  requestPage(context: RebuildContext, page: PageRequest): Promise<void>;
   /** Changes nothing, and returns all problems at once as findings, also that the target cannot be reached. */
   inspect(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport>;
   /** Tests whether the old site still answers, and changes nothing. Returns null if the target is the old site. */
   probeOldSite(request: ProbeRequest): Promise<OldSiteProbe | null>;
   /** `action_items` is the work that the list "Return to normal" does not cover. */
-  handOver(context: ContextOf<'hand-over'>): Promise<SiteHandover>;
+  handOver(context: RebuildContext): Promise<SiteHandover>;
   /** Absent if this part of the hand-over has to ask the target. */
-  listRemainingWork?(context: TaskContext): Pick<SiteHandover, 'dns' | 'paused'>;
+  listRemainingWork?(context: RebuildContext): Pick<SiteHandover, 'dns' | 'paused'>;
   /** Returns where the restored files are on the new host. Defaults to the paths that the items had in production. */
-  listRestoredFolders?(context: TaskContext, host: ProductionHost, items: readonly DataItem[]): Promise<string[]>;
+  listRestoredFolders?(context: RebuildContext, host: ProductionHost, items: readonly DataItem[]): Promise<string[]>;
   /** Returns how the system file must change, or why it stays as it is. */
-  move(context: ContextOf<'move-site'>): Promise<SiteMove | string>;
+  move(context: RebuildContext): Promise<SiteMove | string>;
 }
 
 export interface Inspected extends Pick<CheckRequest, 'hasTenants'> {
@@ -87,7 +109,7 @@ export interface Inspected extends Pick<CheckRequest, 'hasTenants'> {
   store: SnapshotStore;
   facts: HostFacts;
   isLive: boolean;
-  system?: TaskContext['system'];
+  system?: RebuildContext['system'];
 }
 
 export interface PlatformReport {
@@ -110,15 +132,13 @@ export interface PlatformReport {
 }
 
 /** A platform that runs on one host. `onHost` supplies the rest of a `PlatformRebuild`. */
-export interface HostPlatform extends Pick<PlatformRebuild, 'tasks'> {
+export interface HostPlatform extends RebuildVerbs {
   /**
    * Read-only shell lines that print `KEY VALUE` lines for `HostFacts`. `disk LABEL PATH` reports the free space for a
    * path that does not have to exist.
    */
   inspection(snapshot: Snapshot): string[];
   judge(inspected: Inspected): PlatformReport;
-  /** Returns the files and folders to install, which may differ from the snapshot's. */
-  files(context: TaskContext, opened: OpenedSnapshot): ConfigFile[];
   /** Lists what stays off after the rebuild. */
-  paused(context: TaskContext): SiteHandover['paused'];
+  paused(context: RebuildContext): SiteHandover['paused'];
 }

@@ -16,7 +16,7 @@ import { isInside } from '../snapshots/sources/host-files.ts';
 import { parseAddressMap } from './addresses.ts';
 import { passed, warning } from './findings.ts';
 import { HostFacts, inspectionScript } from './host-facts.ts';
-import type { TaskContext } from './task.ts';
+import type { RebuildContext } from './context.ts';
 
 interface Provision {
   item: string;
@@ -124,15 +124,15 @@ export function judgeProvisions(provisions: readonly Provision[], facts = new Ho
   });
 }
 
-type Comparing = Pick<TaskContext, 'settings' | 'values' | 'isLive' | 'run'>;
+type Comparing = Pick<RebuildContext, 'settings' | 'values' | 'isLive' | 'host'>;
 
 export async function compareProvisions(
   snapshot: Snapshot,
-  { settings, values, isLive, run }: Comparing,
+  { settings, values, isLive, host }: Comparing,
 ): Promise<ComparisonRow[]> {
   const provisions = listProvisions(snapshot, settings, { addresses: values['addresses'] });
   const tests = isLive && modelOf(snapshot).site === 'server' ? testProvisions(provisions) : [];
-  const answer = tests.length === 0 ? null : await run({ bytes: Buffer.from(inspectionScript(snapshot, tests)) });
+  const answer = tests.length === 0 ? null : await host.shell(inspectionScript(snapshot, tests));
   const facts = new HostFacts(answer?.stdout ?? '');
   return provisions.flatMap(({ item, isRestored = false }, index) => {
     if (isRestored) return [];

@@ -9,7 +9,7 @@ import { parentNameOf } from '../runbooks/system-file/targets/parent-name.ts';
 import { isInside } from '../snapshots/sources/host-files.ts';
 import { inBaseline, reportServices } from './failed-services.ts';
 import { pausedServices } from './paused-workloads.ts';
-import type { TaskContext } from './task.ts';
+import type { RebuildContext } from './context.ts';
 
 /** Most checks pass before the first look, and then cost nothing. */
 const LOOK_EVERY_MS = 2_000;
@@ -19,7 +19,7 @@ const GRACE_MS = 30_000;
 const START_SECONDS = 30;
 
 export class ServiceWatch {
-  readonly #context: TaskContext;
+  readonly #context: RebuildContext;
   readonly #asked: string | undefined;
   readonly #isAlone: boolean;
   readonly #starts = new StartWatch();
@@ -32,7 +32,7 @@ export class ServiceWatch {
    * @param asked The service that answers the check, if that is known.
    * @param isAlone The other services have not been started yet.
    */
-  constructor(context: TaskContext, asked: string | undefined, { isAlone = false } = {}) {
+  constructor(context: RebuildContext, asked: string | undefined, { isAlone = false } = {}) {
     this.#context = context;
     this.#asked = asked;
     this.#isAlone = isAlone;
@@ -88,7 +88,7 @@ export class ServiceWatch {
 }
 
 /** Returns the asked service, the databases, and the services that its settings lead to. The others are side services. */
-async function listRelevant(context: TaskContext, asked: string | undefined): Promise<Workload[]> {
+async function listRelevant(context: RebuildContext, asked: string | undefined): Promise<Workload[]> {
   const snapshot = context.snapshot();
   const paused = pausedServices(snapshot, context.settings);
   const running = snapshot.workloads.filter(({ name, is_running }) => is_running && !paused.includes(name));
@@ -114,7 +114,7 @@ async function listRelevant(context: TaskContext, asked: string | undefined): Pr
   return [...new Set([...reached, ...running.filter(({ role }) => role === 'database')])];
 }
 
-export const serviceOnPort = ({ snapshot }: TaskContext, wanted: number): string | undefined =>
+export const serviceOnPort = ({ snapshot }: RebuildContext, wanted: number): string | undefined =>
   snapshot().workloads.find(({ ports }) => ports.some(({ port }) => port === wanted))?.name;
 
 function portInCommand(command: readonly string[]): number {
@@ -123,7 +123,7 @@ function portInCommand(command: readonly string[]): number {
 }
 
 /** Watches the container in which the health check's command runs, the service that it requests, or else all services. */
-export function watchHealthCommand(context: TaskContext, works: HealthCheck | undefined): ServiceWatch {
+export function watchHealthCommand(context: RebuildContext, works: HealthCheck | undefined): ServiceWatch {
   const { places = {} } = context.system;
   const target = places[works?.on ?? ''];
   const parent = target === undefined ? undefined : places[parentNameOf(target) ?? ''];

@@ -80,7 +80,6 @@ import { decideFindings } from '../features/status/decide-findings.ts';
 import { imageServerHandlers } from './image-server-handlers.ts';
 import { createPointTests, type PointTests } from './point-tests.ts';
 import { type ProjectedRehearsal, projectRehearsal } from '../../contract/run/checklist.ts';
-import { PLATFORM_STEPS } from '../platforms/steps.ts';
 
 /** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
@@ -326,7 +325,6 @@ export class ConsoleEngine implements PageEngine {
       },
       'runbook.lint': ({ id }) =>
         lintPaths([this.#folders.findRunbook(id).path], {
-          platforms: PLATFORM_STEPS,
           at: new Date(this.#options.clock.now()),
           installed: () => readDependencies(this.#folders.real.library),
         }),

@@ -7,7 +7,6 @@ import { EngineError } from '../../../electron/contract/errors.ts';
 import { KubernetesNamespace, type Snapshot } from '../../../electron/contract/snapshot.ts';
 import { textAt } from '../../../electron/engine/base/files/foreign-yaml.ts';
 import { parseJson } from '../../../electron/engine/base/platform/attempt.ts';
-import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { planObjects } from '../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
 import { parseObjects, parseResources } from '../../../electron/engine/snapshots/store/kubectl.ts';
 import { readNamespace } from '../../../electron/engine/snapshots/store/kubernetes-files.ts';
@@ -50,36 +49,27 @@ import { LiveObjects } from '../../../electron/engine/platforms/kubernetes/read/
 import { readHistory } from '../../../electron/engine/platforms/kubernetes/read/read-history.ts';
 import { readRunningValues } from '../../../electron/engine/platforms/kubernetes/read/running-values.ts';
 import { settleStaleValues } from '../../../electron/engine/platforms/kubernetes/read/stale-values.ts';
-import type { ClusterContext } from '../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
 import { secretOfRecord } from '../../../electron/engine/platforms/kubernetes/rebuild/helm-records.ts';
 import { CLUSTER_ROLES, INSIDE, OUTSIDE, WEBHOOK } from '../platforms/kubernetes/sample-operator.ts';
+import type { RebuildContext } from '../../../electron/engine/rebuild/context.ts';
+import { sampleRebuildContext, standInHost } from '../../support/rebuild-context.ts';
 
 const settings = { kubernetes: 'shop', on: 'cluster' };
 const storage = CAPTURED.items.findLast(isHelmStorage) ?? expect.fail();
 
 const stored = await inFolder({}, async (home) => storeSnapshot(home, await sampleReading()));
 
-function contextOf(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean): ClusterContext {
-  return {
-    args: { context: 'dr', namespace: 'dr' },
+function contextOf(snapshot: Snapshot, opened: OpenedSnapshot, isLive: boolean): RebuildContext {
+  return sampleRebuildContext({
+    kube: { context: 'dr', namespace: 'dr' },
     values: { address_map: 'db=db2' },
-    defaults: {},
     isLive,
-    system: { system: 'shop' },
     settings,
-    hosts: null,
     store: new SnapshotStore('/nonexistent'),
-    records: null,
-    env: {},
-    runDir: '/nonexistent',
-    clock: systemClock(),
-    signal: new AbortController().signal,
-    print: () => undefined,
-    findRestorePoint: async () => null,
-    run: () => expect.fail('It ran a command.'),
+    host: standInHost(() => expect.fail('It ran a command.')),
     snapshot: () => snapshot,
     open: async () => opened,
-  };
+  });
 }
 
 /** Without a Helm release, planning asks no cluster. */

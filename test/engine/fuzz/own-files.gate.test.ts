@@ -17,7 +17,7 @@ import { readTemplate } from '../../../electron/engine/features/system-plan/temp
 import { damaged, fuzz, STRAY_VALUE, withOtherValue, YAML_MARKS } from '../../support/fuzz.ts';
 import { importPlan } from '../../support/import-plan.ts';
 import { makeBench } from '../../support/probe.ts';
-import { parseRunbook } from '../../support/load-runbook.ts';
+import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 
 const NOW = new Date('2027-01-01');
 const bench = makeBench();

@@ -9,8 +9,6 @@ import { checkRebuild } from '../../../electron/engine/platforms/check-rebuild.t
 import { serviceImages } from '../../../electron/engine/platforms/compose/rebuild/images.ts';
 import { inspectEngine } from '../../../electron/engine/platforms/compose/rebuild/inspect-engine.ts';
 import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
-import { describeAccountsError } from '../../../electron/engine/rebuild/database-tasks.ts';
-import { findFault, isInstallerPage } from '../../../electron/engine/rebuild/health-tasks.ts';
 import { HostFacts, inspectionScript } from '../../../electron/engine/rebuild/host-facts.ts';
 import type { CheckRequest } from '../../../electron/engine/rebuild/platform.ts';
 import { changesSinceAccepted, selectSnapshot } from '../../../electron/engine/rebuild/select-snapshot.ts';
@@ -21,13 +19,17 @@ import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { NO_LINKS } from '../../../electron/contract/links.ts';
 import { MEDIA_TYPES } from '../../../electron/engine/snapshots/store/oci.ts';
 import { readUnpackedSize } from '../../../electron/engine/snapshots/store/unpacked-size.ts';
-import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 import { createServer } from 'node:net';
 import { once } from 'node:events';
 import { z } from 'zod';
 import { volumeItem } from '../../support/measure-folder.ts';
 import { compareProvisions, listProvisions, testProvisions } from '../../../electron/engine/rebuild/provisions.ts';
 import { needOfHost } from '../../../electron/engine/platforms/links/named-addresses.ts';
+import { describeAccountsError } from '../../../electron/engine/rebuild/database-servers.ts';
+import { isInstallerPage } from '../../../electron/engine/rebuild/request-page.ts';
+import { NO_CLUSTER } from '../../../electron/contract/engine-work.ts';
+import { standInHost } from '../../support/rebuild-context.ts';
+import { judgePageAnswer, readPageAnswer } from '../../../electron/engine/rebuild/page-request.ts';
 
 useCheapScryptStandIn();
 
@@ -46,7 +48,7 @@ async function check(stdout: string, more: Partial<CheckRequest> = {}) {
     store,
     snapshot,
     settings: SHOP_SETTINGS,
-    args: parseTaskArgs('check-target', {}),
+    kube: NO_CLUSTER,
     values: {},
     env: {},
     system: { system: 'shop', works: { http: 'https://shop.example.com/' } },
@@ -60,7 +62,7 @@ async function check(stdout: string, more: Partial<CheckRequest> = {}) {
     isLive: true,
     signal: new AbortController().signal,
     open: () => store.open(snapshot, SAMPLE_KEY),
-    run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' }),
+    host: standInHost(() => stdout),
     ...more,
   });
   const failures = result.findings.filter(({ outcome }) => outcome === 'fail');
@@ -103,8 +105,8 @@ describe('the target check', () => {
       findings.filter(({ about, outcome }) => about === wanted && outcome === 'warn').map(({ text }) => text);
     expect(warnings('provision')).toEqual(lacking);
     expect(warnings('disk')).toContainEqual(expect.stringContaining('/mnt/scans'));
-    const run = async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
-    const rows = await compareProvisions(needy, { settings, values: {}, isLive: true, run });
+    const host = standInHost(() => stdout);
+    const rows = await compareProvisions(needy, { settings, values: {}, isLive: true, host });
     expect(rows.filter(({ result }) => result === 'different').map(({ item }) => item)).toEqual(lacking);
   });
 
@@ -295,8 +297,8 @@ describe('the target check', () => {
     const own = await storeSnapshot(dataDir, reading, { system: 'other' });
     const [layer = ''] = store.images.layerPaths(own, reading.images.at(-1)?.id ?? '');
     writeFileSync(layer, readFileSync(layer).reverse());
-    const refused = { ok: false, isStarted: false, hostKey: undefined, stdout: '', stderr: '', error: 'Denied.' };
-    const { failed } = await check('', { snapshot: own, open: null, run: async () => refused });
+    const host = standInHost(() => ({ ok: false, isStarted: false, error: 'Denied.' }));
+    const { failed } = await check('', { snapshot: own, open: null, host });
     expect(failed).toEqual(['images', 'login']);
   });
 });
@@ -379,8 +381,7 @@ it.each([
 
 it('reads the HTTP status from a curl that cannot write it to stderr', () => {
   const stderr = "curl: unknown --write-out variable: 'stderr'\n";
-  const fault = (stdout: string) =>
-    findFault({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr, error: '' }, '200', 'Teapot');
+  const fault = (stdout: string) => judgePageAnswer(readPageAnswer(`${stdout}\n`, stderr), [200], 'Teapot');
   expect(fault('<p>Teapot</p>HTTP 200')).toBeNull();
   expect(fault('<p>Teapot HTTP 200</p>HTTP 503')).toBe('The HTTP status is 503, not 200.');
 });

@@ -20,7 +20,7 @@ import { type SampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { sourceFolder } from '../../support/source-folder.ts';
 import { sampleShop, sampleShopFiles } from '../rebuild/sample-shop.ts';
 import { sampleServer } from '../../support/sample-server.ts';
-import { parseRunbook } from '../../support/load-runbook.ts';
+import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 
 interface Sample {
   reading: SampleReading;

@@ -4,10 +4,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { HEALTH_CERTIFICATE } from '../../../electron/contract/rebuild.ts';
 import { DAY_MS } from '../../../electron/contract/wording.ts';
 import { makeServerCertificate, type ServerCertificate } from '../../../electron/engine/base/secrets/certificates.ts';
-import { hostActions } from '../../../electron/engine/runbooks/system-file/rebuild/host-actions.ts';
 import { checkCertificates } from '../../../electron/engine/rebuild/expired-certificates.ts';
 import { sampleReading } from '../../support/snapshots.ts';
-import { createLocalHost, LOCAL_SITE } from './local-host.ts';
+import { createLocalHost } from './local-host.ts';
+import { runVerb } from '../../../electron/engine/platforms/run-verb.ts';
+import type { RebuildContext } from '../../../electron/engine/rebuild/context.ts';
+import { problemOf } from '../../support/rebuild-context.ts';
 
 const issue = (daysAgo: number) =>
   makeServerCertificate({ names: ['wiki.test'], addresses: [], days: 30, now: Date.now() - daysAgo * DAY_MS });
@@ -29,7 +31,10 @@ async function serve({ certificate, key }: ServerCertificate) {
   const address = server.address();
   const host = await createLocalHost(() => sampleReading({ deployment: { certificates: [stored(expired)] } }));
   const http = `https://wiki.test:${typeof address === 'object' ? address?.port : ''}/`;
-  const check = (contains = 'Minutes') => hostActions(LOCAL_SITE).requestUrl({ http, contains, within: '0s' });
+  const check = (contains = 'Minutes', more: Partial<RebuildContext> = {}) => {
+    const page = { url: http, status: 200, contains, within: '0s' };
+    return problemOf(runVerb({ do: 'request-page', page }, { ...host.context, ...more }));
+  };
   return { ...host, check };
 }
 
@@ -47,29 +52,29 @@ it('names the expiry and the files before the rebuild, unless the snapshot has t
 });
 
 it('continues with a warning if the data is served, and hands over the renewal', async () => {
-  const { perform, check, values, handOver } = await serve(expired);
-  expect(await perform(check())).toBeUndefined();
+  const { check, values, handOver } = await serve(expired);
+  expect(await check()).toBeUndefined();
   expect(values[HEALTH_CERTIFICATE]).toContain('expired on');
   expect((await handOver()).action_items).toContain('Renew the expired certificate for wiki.test in /etc/wiki/tls.crt');
 });
 
 it('fails without the data, and in a rehearsal', async () => {
-  const { perform, check } = await serve(expired);
-  expect(await perform(check('Agenda'))).toMatch(/does not contain “Agenda”.*expired on/u);
-  expect(await perform(check(), { isLive: false })).toMatch(/the expected text.*expired on/u);
+  const { check } = await serve(expired);
+  expect(await check('Agenda')).toMatch(/does not contain “Agenda”.*expired on/u);
+  expect(await check('Minutes', { isLive: false })).toMatch(/the expected text.*expired on/u);
 });
 
 it('fails for an untrusted certificate, and asks for no renewal once a trusted one is served', async () => {
-  const { perform, check, snapshot, handOver } = await serve(renewed);
-  expect(await perform(check())).toMatch(/the expected text.*The certificate was rejected/u);
+  const { check, snapshot, handOver } = await serve(renewed);
+  expect(await check()).toMatch(/the expected text.*The certificate was rejected/u);
   const trusting = { ...snapshot, certificates: [stored(renewed)] };
-  expect(await perform(check(), { snapshot: () => trusting })).toBeUndefined();
+  expect(await check('Minutes', { snapshot: () => trusting })).toBeUndefined();
   expect((await handOver()).action_items.join()).not.toContain('certificate');
 });
 
 it('shows the reason that curl gives before its advice', async () => {
-  const { perform, check, contextOf } = await serve(renewed);
-  await perform(check().slice(0, 1));
-  const { error } = await contextOf({ run: ['curl', '-sS', '--noproxy', '*', 'https://{{health_endpoint}}/'] }).run();
+  const { check, context, values } = await serve(renewed);
+  await check();
+  const { error } = await context.host.try(['curl', '-sS', '--noproxy', '*', `https://${values['health_endpoint']}/`]);
   expect(error).toMatch(/^curl: \(60\) SSL/u);
 });

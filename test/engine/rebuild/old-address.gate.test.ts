@@ -5,16 +5,20 @@ import { expect, it } from 'vitest';
 import { startAddressSearch } from '../../../electron/engine/platforms/old-address.ts';
 import { searchRestored } from '../../../electron/engine/platforms/search-restored.ts';
 import { PRIVATE_KEY } from '../../../electron/engine/rebuild/examine-secrets.ts';
-import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { sampleReading } from '../../support/snapshots.ts';
 import { sourceFolder } from '../../support/source-folder.ts';
 import { createLocalHost } from './local-host.ts';
+import type { RebuildContext } from '../../../electron/engine/rebuild/context.ts';
 
 const unused = (): never => expect.fail('not needed for a search');
 
 it('names the file and the line with a command that works, and finds keys by their content', async () => {
   const item = { kind: 'folder', owner: null, size: 0, files_of: null } as const;
-  const { home, values, contextOf } = await createLocalHost((top) => {
+  const {
+    home,
+    values,
+    context: local,
+  } = await createLocalHost((top) => {
     const data = [`${top}/data`, `${top}/absent`].map((path) => ({
       ...item,
       id: path,
@@ -29,10 +33,9 @@ it('names the file and the line with a command that works, and finds keys by the
   writeFileSync(`${folder}/app.conf`, 'PEER=203.0.113.70\nURL=http://me:hunter2@203.0.113.7:80/\n');
   writeFileSync(`${folder}/access.log`, '203.0.113.7\n');
   writeFileSync(`${folder}/authority`, '-----BEGIN EC PRIVATE KEY-----\n');
-  const local = contextOf({});
   const access = { folder: sourceFolder(local.env), place: 'laptop' } as const;
   const comparing = { access, baseline: unused, restores: unused, acceptances: unused, record: unused };
-  const context: TaskContext = { ...local, comparing };
+  const context: RebuildContext = { ...local, comparing };
   values['addresses'] = '203.0.113.7=203.0.113.7';
   expect(await (await startAddressSearch(context)).rows).toEqual([]);
 

@@ -1,15 +1,12 @@
-/** The package tasks of a live rebuild. The target's answers are scripted, so nothing is installed. */
+/** The packages of a live rebuild. The target's answers are scripted, so nothing is installed. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { TaskContext } from '../../../electron/engine/rebuild/task.ts';
-import { compileRebuild } from '../../../electron/engine/runbooks/system-file/rebuild/compile-rebuild.ts';
-import { ResolvedTargets } from '../../../electron/engine/runbooks/system-file/resolved-targets.ts';
-import { StepPlacer } from '../../../electron/engine/runbooks/system-file/step-placer.ts';
 import { useCheapScryptStandIn } from '../../support/scrypt.ts';
 import { sampleReading } from '../../support/snapshots.ts';
-import { createLocalHost, LOCAL_SITE } from './local-host.ts';
-import { PLATFORM_STEPS } from '../../../electron/engine/platforms/steps.ts';
+import { createLocalHost } from './local-host.ts';
+import { runVerb } from '../../../electron/engine/platforms/run-verb.ts';
+import { standInHost, problemOf } from '../../support/rebuild-context.ts';
 
 useCheapScryptStandIn();
 
@@ -24,31 +21,23 @@ it('installs a package that no accepted snapshot names only after the review', a
     other_packages: [],
   };
   const runtime = { kind: 'systemd', version: '252', package_manager: null, ...lists } as const;
-  const { values, perform } = await createLocalHost(() => sampleReading({ deployment: { runtime } }));
+  const { values, context: local } = await createLocalHost(() => sampleReading({ deployment: { runtime } }));
   const settings = { systemd: ['web.service'], on: 'server' };
-  const resolver = new ResolvedTargets({ ...LOCAL_SITE.system, snapshot: settings }, 'live', false);
-  const placer = new StepPlacer(resolver, 'server', false);
   let attempts = 0;
-  const run: TaskContext['run'] = async (input) => {
-    const script = input !== undefined && 'bytes' in input ? Buffer.from(input.bytes).toString() : '';
+  const respond = (script: string): string => {
     if (script.includes('\ninstall_packages telnetd\n')) attempts += 1;
-    const stdout = `systemd 252\n${attempts < 2 ? 'installable telnetd' : 'package telnetd 1'}\n${EMPTY_HOST}`;
-    return { ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' };
+    return `systemd 252\n${attempts < 2 ? 'installable telnetd' : 'package telnetd 1'}\n${EMPTY_HOST}`;
   };
-  const context = { run, settings, args: { consent: 'all', snapshot: '' } };
+  const context = { ...local, settings, host: standInHost(respond) };
   values['install_packages'] = 'all';
 
-  expect(await perform(compileRebuild('check-target', placer, PLATFORM_STEPS), context)).toBeUndefined();
+  await runVerb({ do: 'check-target' }, context);
   expect(attempts).toBe(0);
   expect(values['snapshot_changes']).toContain('telnetd');
 
-  const afterReview = compileRebuild('load-images', placer, PLATFORM_STEPS).slice(0, 1);
-  const withoutRepository: TaskContext['run'] = async (input) => ({
-    ...(await run(input)),
-    stdout: `systemd 252\n${EMPTY_HOST}`,
-  });
-  expect(await perform(afterReview, { ...context, run: withoutRepository })).toContain('Missing packages: telnetd');
-  expect(await perform(afterReview, context)).toContain('Missing packages: telnetd');
-  expect(await perform(afterReview, context)).toBeUndefined();
+  const afterReview = (host = context.host) => problemOf(runVerb({ do: 'load-images' }, { ...context, host }));
+  expect(await afterReview(standInHost(() => `systemd 252\n${EMPTY_HOST}`))).toContain('Missing packages: telnetd');
+  expect(await afterReview()).toContain('Missing packages: telnetd');
+  expect(await afterReview()).toBeUndefined();
   expect(attempts).toBe(2);
 });

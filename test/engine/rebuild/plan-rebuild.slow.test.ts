@@ -1,12 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../electron/contract/runbook.ts';
 import { actionsOf } from '../../../electron/contract/step.ts';
 import { withStepsAt, withTopField } from '../../../electron/engine/runbooks/authoring/extend-text.ts';
 import { lintDraft } from '../../../electron/engine/runbooks/format/lint.ts';
-import type { ParsedRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
+import { type ParsedRunbook, parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 import { ancestorsOf } from '../../../electron/engine/runbooks/format/rules/order-rules.ts';
-import { fillTemplate } from '../../../electron/engine/base/shell/template.ts';
 import { runbookForMode } from '../../../electron/engine/recovery/prepare/for-mode.ts';
 import { dataItemOfTarget } from '../../../electron/engine/runbooks/system-file/rebuild/data-of-target.ts';
 import { paramsOfAddress } from '../../../electron/engine/runbooks/system-file/rebuild/host-params.ts';
@@ -15,7 +13,6 @@ import { SystemPlan } from '../../../electron/engine/features/system-plan/system
 import { writePlan } from '../../../electron/engine/features/system-plan/write-plan.ts';
 import { sampleShop, sampleShopFiles } from './sample-shop.ts';
 import { formatStages, replaceStages } from '../../../electron/engine/features/system-plan/format-stages.ts';
-import { parseRunbook } from '../../support/load-runbook.ts';
 
 const { deployment } = await sampleShop();
 
@@ -232,17 +229,6 @@ describe('a live rebuild', () => {
       );
     },
   );
-
-  it('keeps the stopped containers from starting at the next boot', () => {
-    const [stop] = actionsOf(stepOf(sound(), 'install').block);
-    const line = fillTemplate(stop?.run?.at(-1) ?? '', { compose_project: 'shop' }, { in: 'text' });
-    // The stand-in is a shell function, so a wrapper that starts another shell would reach the real program.
-    expect(line).toMatch(/^sh -c 'engine=docker;/u);
-    const standInDocker = String.raw`docker() { case $1:$2 in ps:--all) echo a b c ;; ps:*) echo a b ;;
-      inspect:*) printf 'always a\nno b\nalways c\n' ;; *) echo "$*" ;; esac; }`;
-    const input = `${standInDocker}\nsh() { script=$2; shift 3; eval "$script"; }\n${line}`;
-    expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe('update --restart=unless-stopped a c\nstop a b\n');
-  });
 
   it('needs a system with snapshots', () => {
     const files = sampleShopFiles(deployment);

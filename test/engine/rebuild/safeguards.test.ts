@@ -7,7 +7,6 @@ import { join, posix } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Snapshot } from '../../../electron/contract/snapshot.ts';
-import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
 import { withNewSite } from '../../../electron/engine/data-folder/open/conclude-rebuild.ts';
 import { ComposeModel } from '../../../electron/engine/snapshots/compose-file/compose-model.ts';
 import { pauseGuards } from '../../../electron/engine/runbooks/system-file/rebuild/paused-services.ts';
@@ -15,9 +14,7 @@ import { script } from '../../../electron/engine/databases/core/load-target.ts';
 import { optionalJobs } from '../../../electron/engine/features/system-plan/plan-added.ts';
 import { withOverrideFiles } from '../../../electron/engine/platforms/compose/rebuild/override-files.ts';
 import { projectOf } from '../../../electron/engine/platforms/compose/rebuild/project.ts';
-import type { ContextOf, TaskContext } from '../../../electron/engine/rebuild/task.ts';
 import { listPaused } from '../../../electron/engine/platforms/server/rebuild/releases.ts';
-import { runTask } from '../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, sampleFile, storeSnapshot } from '../../support/snapshots.ts';
 import { sampleShop } from './sample-shop.ts';
@@ -25,8 +22,15 @@ import { COMPOSE_PLATFORM } from '../../../electron/engine/platforms/compose/pla
 import { rebuildsAsRoot } from '../../../electron/engine/runbooks/system-file/rebuild/new-login.ts';
 import { compareSnapshots, supersedes } from '../../../electron/engine/snapshots/store/changes.ts';
 import { SITE_HANDOVER, SiteHandover } from '../../../electron/contract/rebuild.ts';
-import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
-import { MARK_PAUSED } from '../../../electron/engine/platforms/compose/steps/compose-target.ts';
+import { MARK_PAUSED } from '../../../electron/engine/platforms/compose/rebuild/paused.ts';
+import type { RebuildContext } from '../../../electron/engine/rebuild/context.ts';
+import { shellCommand } from '../../../electron/contract/quoting.ts';
+import { checkOldSite } from '../../../electron/engine/platforms/check-target.ts';
+import { requireArchivingOff } from '../../../electron/engine/platforms/compose/rebuild/rebuild-project.ts';
+import { createVolumes } from '../../../electron/engine/platforms/compose/rebuild/resources.ts';
+import { selectServices } from '../../../electron/engine/platforms/compose/rebuild/start-services.ts';
+import { runVerb } from '../../../electron/engine/platforms/run-verb.ts';
+import { sampleRebuildContext, standInHost, problemOf } from '../../support/rebuild-context.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'safeguards-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -35,29 +39,9 @@ const shop = await storeSnapshot(home, await sampleShop());
 const opened = await store.open(shop, SAMPLE_KEY);
 const settings = { compose: 'shop', on: 'server' };
 const env = { PATH: process.env['PATH'] ?? '', HOME: home };
-const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
 
-const contextOf = (snapshot: Snapshot, more: Partial<ContextOf<'move-site'>> = {}): ContextOf<'move-site'> => ({
-  args: parseTaskArgs('move-site', {}),
-  values: {},
-  defaults: {},
-  isLive: true,
-  system: { system: 'shop' },
-  settings,
-  hosts: null,
-  store,
-  records: null,
-  env,
-  runDir: home,
-  clock: systemClock(),
-  signal: new AbortController().signal,
-  print: () => undefined,
-  snapshot: () => snapshot,
-  open: async () => opened,
-  run: async () => answer(''),
-  findRestorePoint: async () => null,
-  ...more,
-});
+const contextOf = (snapshot: Snapshot, more: Partial<RebuildContext> = {}): RebuildContext =>
+  sampleRebuildContext({ settings, store, env, snapshot: () => snapshot, open: async () => opened, ...more });
 
 describe('a remote volume', () => {
   it.each([
@@ -74,24 +58,17 @@ describe('a remote volume', () => {
   it('is replaced with a local one in a rehearsal', async () => {
     const volumes = [{ key: 'pg', name: 'shop_pg', is_external: false, remote: 'nfs' }];
     let input = '';
-    const run: TaskContext['run'] = async (given) => {
-      if (given !== undefined && 'bytes' in given) input = Buffer.from(given.bytes).toString();
-      return answer('');
-    };
-    await runTask(
-      'compose-volumes',
-      contextOf({ ...shop, runtime: { ...projectOf(shop), volumes } }, { isLive: false, run }),
-    );
+    const host = standInHost((given) => (input = given));
+    await createVolumes(contextOf({ ...shop, runtime: { ...projectOf(shop), volumes } }, { isLive: false, host }));
     expect(input.split('\0').slice(0, 3)).toEqual(['shop_pg', expect.not.stringContaining('--opt'), '']);
   });
 });
 
 describe('a job', () => {
   it('is only started if the system file says so', async () => {
-    const started = async (more: object) =>
-      (await runTask('compose-services', contextOf(shop, { settings: { ...settings, ...more } }))).captures;
-    expect(await started({})).toEqual({ compose_started: 'db web proxy' });
-    expect(await started({ not_paused: optionalJobs(shop) })).toEqual({ compose_started: 'db web worker proxy' });
+    const started = (more: object) => selectServices(contextOf(shop, { settings: { ...settings, ...more } }));
+    expect(await started({})).toEqual(['db', 'web', 'proxy']);
+    expect(await started({ not_paused: optionalJobs(shop) })).toEqual(['db', 'web', 'worker', 'proxy']);
   });
 
   it('stays paused in a restore in place, until it has been seen running', () => {
@@ -115,6 +92,20 @@ describe('a job', () => {
   });
 });
 
+it('keeps the stopped containers from starting at the next boot', async () => {
+  const commands: string[] = [];
+  await COMPOSE_PLATFORM.install(
+    contextOf(shop, { host: standInHost((_input, argv) => String(commands.push(shellCommand(argv)))) }),
+  );
+  const [line = ''] = commands;
+  // The stand-in is a shell function, so a wrapper that starts another shell would reach the real program.
+  expect(line).toMatch(/^sh -c 'engine=docker;/u);
+  const standInDocker = String.raw`docker() { case $1:$2 in ps:--all) echo a b c ;; ps:*) echo a b ;;
+      inspect:*) printf 'always a\nno b\nalways c\n' ;; *) echo "$*" ;; esac; }`;
+  const input = `${standInDocker}\nsh() { script=$2; shift 3; eval "$script"; }\n${line}`;
+  expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe('update --restart=unless-stopped a c\nstop a b\n');
+});
+
 it('probes every port that the old site publishes', async () => {
   const servers = Array.from({ length: 25 }, () => createServer((socket) => socket.destroy()).listen(0, '127.0.0.1'));
   await Promise.all(servers.map((server) => once(server, 'listening')));
@@ -127,7 +118,7 @@ it('probes every port that the old site publishes', async () => {
   const system = { system: 'shop', places: { server: { ssh: old.destination } } };
   const workloads = shop.workloads.map((workload) => ({ ...workload, ports }));
   const hosts = { old, now: { ...old, host: 'new' } };
-  const { problem } = await runTask('old-site', contextOf({ ...shop, host: null, workloads }, { system, hosts }));
+  const problem = await problemOf(checkOldSite(contextOf({ ...shop, host: null, workloads }, { system, hosts })));
   for (const server of servers) server.close();
   expect(problem).toContain(`on port ${ports.map(({ port }) => port).join(', ')}.`);
 });
@@ -146,9 +137,8 @@ it('only stops for an old site that answers, and does not call one down that it 
     const hosts = { old: { ...old, host }, now: { ...old, host: 'new' } };
     const lines: string[] = [];
     const print = (line: string): void => void lines.push(line);
-    const { problem } = await runTask(
-      'old-site',
-      contextOf({ ...shop, host: null, workloads }, { system, hosts, print }),
+    const problem = await problemOf(
+      checkOldSite(contextOf({ ...shop, host: null, workloads }, { system, hosts, print })),
     );
     expect(problem !== undefined).toBe(server.listening && workloads.length === 0);
     return problem ?? lines.join(' ');
@@ -179,9 +169,9 @@ it.each([
   const file = Buffer.from(withOverrideFiles(contextOf(snapshot), own).at(-1)?.content ?? []).toString();
   expect(file.includes('keeps WAL archiving off')).toBe(is_archiving !== false);
   const check = (text: string) =>
-    runTask('compose-archiving', contextOf(snapshot, { open: async () => own, run: async () => answer(text) }));
-  expect(await check(file)).toEqual(isHeld ? { problem: expect.stringContaining('db was not started') } : {});
-  expect(await check(file.replace(/^# WAL.*\n/mu, ''))).toEqual({});
+    problemOf(requireArchivingOff(contextOf(snapshot, { open: async () => own, host: standInHost(() => text) })));
+  expect(await check(file)).toEqual(isHeld ? expect.stringContaining('db was not started') : undefined);
+  expect(await check(file.replace(/^# WAL.*\n/mu, ''))).toBeUndefined();
 });
 
 it('mounts an anonymous volume under a name', () => {
@@ -215,8 +205,7 @@ it.each([
     contextOf(shop, {
       system: { system: 'shop', places: { server: { ssh: '{{server_login}}', sudo: true } } },
       hosts: { old: { destination: 'old', host: 'old', port: '' }, now: { destination, host: 'new', port: '' } },
-      args: parseTaskArgs('move-site', {}),
-      run: async () => answer(sudoUser),
+      host: standInHost(() => sudoUser),
     }),
   );
   const text = withNewSite(`places:\n  server: ${server}\n`, typeof move === 'string' ? [] : move.fields);
@@ -275,9 +264,9 @@ it('takes an empty server at the old address for one without the read-only key',
 });
 
 describe('the hand-over', () => {
-  async function handOver(context: TaskContext): Promise<SiteHandover> {
-    const { captures } = await runTask('hand-over', context);
-    return SiteHandover.parse(JSON.parse(captures?.[SITE_HANDOVER] ?? ''));
+  async function handOver(context: RebuildContext): Promise<SiteHandover> {
+    await runVerb({ do: 'hand-over' }, context);
+    return SiteHandover.parse(JSON.parse(context.values[SITE_HANDOVER] ?? ''));
   }
 
   it('says how many jobs do not fit, and still has all for "Return to normal"', async () => {
@@ -336,13 +325,14 @@ it("holds a server's at jobs until their release, but not anacron with the packa
     { ...shop, runtime },
     {
       settings: { server: 'all', on: 'server' },
-      async run(input) {
-        if (input !== undefined && 'bytes' in input) inputs.push(Buffer.from(input.bytes).toString());
-        return { ok: true, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: '' };
-      },
+      host: standInHost((input) => {
+        inputs.push(input);
+        return { ok: false };
+      }),
     },
   );
-  await runTask('systemd-pause', context);
+  // The rebuild ends with its first command, which pauses the units.
+  await problemOf(runVerb({ do: 'load-images' }, context));
   expect(inputs).toEqual(['atd.service\0']);
   expect(listPaused(context).map(({ name }) => name)).toContain('at-jobs');
 });

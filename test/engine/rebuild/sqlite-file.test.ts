@@ -8,7 +8,6 @@ import { compileRestore } from '../../../electron/engine/runbooks/system-file/co
 import { ResolvedTargets } from '../../../electron/engine/runbooks/system-file/resolved-targets.ts';
 import { StepPlacer } from '../../../electron/engine/runbooks/system-file/step-placer.ts';
 import { commandFolder } from '../../support/command-folder.ts';
-import { PLATFORM_STEPS } from '../../../electron/engine/platforms/steps.ts';
 
 function createSite() {
   const cli = commandFolder();
@@ -35,11 +34,7 @@ it.each([
     backups: { db: { at: '/nas/app.db' } },
   } as const;
   const placer = new StepPlacer(new ResolvedTargets(system, 'live', false), 'db', false);
-  const { actions } = compileRestore(
-    { id: 'db', kind: 'restore', backup: 'db', on: 'db', new_host: true },
-    placer,
-    PLATFORM_STEPS,
-  );
+  const { actions } = compileRestore({ id: 'db', kind: 'restore', backup: 'db', on: 'db', new_host: true }, placer);
   const values = { target_occupied: String(occupied), db_new: 'new', db_kept: 'before', db_file_access: '' };
   for (const { run = [], stdin } of actions.slice(1).filter((action) => applies(action, values)))
     execFileSync('env', fillArgs(run, values), { cwd: site, input: stdin === undefined ? '' : 'restored' });

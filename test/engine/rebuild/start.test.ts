@@ -2,40 +2,28 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Workload } from '../../../electron/contract/snapshot.ts';
-import { systemClock } from '../../../electron/engine/base/platform/clock.ts';
-import { COMPOSE } from '../../../electron/engine/platforms/compose/rebuild/tasks.ts';
 import { readLocalProject } from '../../../electron/engine/platforms/compose/read/read-local-project.ts';
 import { CheckedSystem } from '../../support/checked-system.ts';
 import { sampleReading } from '../../support/snapshots.ts';
+import { verifyContainers } from '../../../electron/engine/platforms/compose/rebuild/start-services.ts';
+import { sampleRebuildContext, problemOf } from '../../support/rebuild-context.ts';
 
 it('fails the start if a service has no image, or if there is nothing to start', async () => {
   const shop = new CheckedSystem();
   const snapshot = await shop.snapshot(await sampleReading());
-  const onEmptyHost = async (more: Partial<Workload>, paused: string[] = []) =>
-    COMPOSE.tasks['compose-running']?.({
-      args: {},
-      values: {},
+  const onEmptyHost = (more: Partial<Workload>, paused: string[] = []) => {
+    const context = sampleRebuildContext({
       isLive: false,
-      system: { system: 'shop' },
-      hosts: null,
-      records: null,
-      runDir: '',
       store: shop.store,
-      clock: systemClock(),
-      signal: new AbortController().signal,
-      print: () => undefined,
       open: () => expect.fail(),
-      measure: () => expect.fail(),
-      findRestorePoint: () => expect.fail(),
-      env: {},
-      defaults: {},
       settings: { compose: 'shop', on: 'server', paused },
       snapshot: () => ({ ...snapshot, workloads: snapshot.workloads.map((one) => ({ ...one, ...more })) }),
-      run: async () => ({ ok: true, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: '' }),
     });
-  expect((await onEmptyHost({ image: null }))?.problem).toContain('web was not started');
-  expect((await onEmptyHost({ is_running: false }))?.problem).toContain('Nothing was started');
-  expect(await onEmptyHost({ image: null }, ['web'])).toEqual({});
+    return problemOf(verifyContainers(context));
+  };
+  expect(await onEmptyHost({ image: null })).toContain('web was not started');
+  expect(await onEmptyHost({ is_running: false })).toContain('Nothing was started');
+  expect(await onEmptyHost({ image: null }, ['web'])).toBeUndefined();
 });
 
 it('treats the services of a Compose file as running, except one-shot dependencies', async () => {

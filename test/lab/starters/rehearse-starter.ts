@@ -10,7 +10,7 @@ import { asLabAccount } from '../lab-account.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import type { Fidelity } from '../unit.ts';
 import { Site } from './site.ts';
-import { parseRunbook } from '../../support/load-runbook.ts';
+import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
 
 export interface Scenario {
   starter: string;

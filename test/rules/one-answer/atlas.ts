@@ -15,10 +15,10 @@ import type { CommandResult } from '../../integration/command-line.ts';
 import { callEngine } from '../../support/call-engine.ts';
 import { commandFolder } from '../../support/command-folder.ts';
 import { ENROLL, OPERATOR_ENV } from '../../support/hosts/operator.ts';
-import { findRunbook } from '../../support/load-runbook.ts';
 import { FILES_KEY, measureFolder, volumeItem } from '../../support/measure-folder.ts';
 import { sampleReading, storeSnapshot } from '../../support/snapshots.ts';
 import { checkText, runbookText, writeSystem } from '../../support/system-folder.ts';
+import { findRunbook } from '../../../electron/engine/runbooks/format/library.ts';
 
 /** The site is saved by `tar -g` with its own checksum list, and the database as a copy. */
 const BACKUP_JOB = `

@@ -17,7 +17,7 @@ import { BLACKSTART } from '../../integration/command-line.ts';
 import { sourceFolder } from '../source-folder.ts';
 import type { HostLab } from './host-lab.ts';
 import type { Host } from './host.ts';
-import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { NO_CLUSTER } from '../../../electron/contract/engine-work.ts';
 
 export type CompareAgain = (clock: Clock) => Promise<RebuildRows>;
 
@@ -52,7 +52,7 @@ export async function comparerOf(lab: HostLab, host: Host, dataDir: string, run:
     signal,
     isLive: true,
     runDir: runDirPath(dataDir, run.id),
-    args: parseTaskArgs('compare', {}),
+    kube: NO_CLUSTER,
     env: {},
     values: {},
     print: () => undefined,

@@ -11,7 +11,7 @@ import type { HostAccess } from '../../../electron/engine/snapshots/sources/host
 import { findSiteHints } from '../../../electron/engine/snapshots/sources/site/site-address.ts';
 import type { Reading } from '../../../electron/engine/snapshots/store/source.ts';
 import { platformOf } from '../../../electron/engine/platforms/registry.ts';
-import { parseTaskArgs } from '../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { NO_CLUSTER } from '../../../electron/contract/engine-work.ts';
 
 export async function measureServicesOn(access: HostAccess, settings: SnapshotSettings, reading: Reading) {
   const { deployment } = reading;
@@ -48,7 +48,7 @@ export async function measureServicesOn(access: HostAccess, settings: SnapshotSe
   /** Returns the rows that differ or were not compared. */
   async function listFindings(): Promise<string[]> {
     const login = { ...access, identity: undefined };
-    const withReaders = measuring.rebuilt({ settings, access: login, args: parseTaskArgs('compare', {}), env: {} });
+    const withReaders = measuring.rebuilt({ settings, access: login, kube: NO_CLUSTER, env: {} });
     const found = await withReaders(request.signal, (readers) =>
       settleServices(
         readers,

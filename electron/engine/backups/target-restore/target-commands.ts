@@ -22,6 +22,11 @@ export class TargetUnable extends Error {
 /** Returns the value of the line `KEY: VALUE` that a script has printed. */
 export type Printed = (key: string) => string | undefined;
 
+export const printedIn =
+  (lines: readonly string[]): Printed =>
+  (key) =>
+    lines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2);
+
 export const inputOf = (bytes: Uint8Array): NonNullable<ReceiverCommand['input']> => ({
   stream: Readable.from([bytes]),
 });
@@ -52,7 +57,7 @@ export async function readPrinted(
     }
   };
   await run(onOutput);
-  const printed: Printed = (key) => lines.find((line) => line.startsWith(`${key}: `))?.slice(key.length + 2);
+  const printed = printedIn(lines);
   const obstacle = printed('Unable');
   if (obstacle !== undefined) throw new TargetUnable(obstacle);
   return printed;

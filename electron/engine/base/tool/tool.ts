@@ -92,7 +92,7 @@ export interface ToolRequest {
   keepBytes?: number;
   /** Stops the tool once its stdout exceeds `keepBytes`. */
   stopsWhenFull?: boolean | undefined;
-  /** When the tool exits, the local processes that it has left are killed too, because they may hold its secrets. */
+  /** When the tool exits, the processes that it has left are killed too. They may hold its secrets, or its output open. */
   endsLeftovers?: boolean | undefined;
   onSpawn?: (process: ToolProcess) => void;
   /** The buffer is reused, so copy anything that must be kept. */

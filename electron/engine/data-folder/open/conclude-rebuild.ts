@@ -1,10 +1,9 @@
 /** Records the consequences of a live rebuild outside its run: the remaining work, and the new site in the system file. */
-import { nullIfRefused } from '../../../contract/errors.ts';
+import { nullIfRefused, describeError } from '../../../contract/errors.ts';
 import { acceptHostKey } from '../../audit-log/journal/host-keys.ts';
 import { cpSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseDocument } from 'yaml';
-import type { RebuildRecords, SiteMove } from '../../rebuild/task.ts';
 import { withSystemField, withMap } from '../../runbooks/authoring/extend-text.ts';
 import type { ActionItems } from '../../audit-log/action-items/action-items.ts';
 import type { Incidents } from '../../recovery/incident/create-incidents.ts';
@@ -31,7 +30,6 @@ import {
 import type { RunView } from '../../../contract/run.ts';
 import type { Suspicions } from '../../recovery/point-selection/spread-suspicion.ts';
 import { withoutLiveSandbox } from '../../runbooks/authoring/sandbox-text.ts';
-import { describeError } from '../../../contract/errors.ts';
 import { type Finding, isOpen } from '../../../contract/findings.ts';
 import { iso } from '../../../contract/wording.ts';
 import { createFinding } from '../../findings/create-finding.ts';
@@ -44,6 +42,7 @@ import { toItemLine } from '../../audit-log/action-items/reduce-action-items.ts'
 import { raiseRotation } from './raise-rotation.ts';
 import { lacksServer } from '../../recovery/run/state/unrestored.ts';
 import { NormalWork } from '../../../contract/rebuild.ts';
+import type { RebuildRecords, SiteMove } from '../../rebuild/context.ts';
 
 /** The read-only key in `snapshot.identity` is only authorised on the old site, so a refresh would fail with it. */
 export function withNewSite(text: string, fields: SiteMove['fields']): string {

@@ -15,7 +15,6 @@ import { parseRunbook } from '../../runbooks/format/parse.ts';
 import { readRunbookBytes, toRunbookError } from '../../runbooks/format/read-runbook.ts';
 import type { AddedRunbookManager } from '../../runbooks/own-runbooks/added-runbooks.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 /** The parts of a data folder that editing needs. */
 export interface EditableFolder {
@@ -59,8 +58,7 @@ export class RunbookFileEditor {
     this.#folder = folder;
     this.#entry = entry;
     this.#original = folder.added.originalOf(entry.path);
-    this.runbook =
-      parseRunbook(PLATFORM_STEPS, readRunbookBytes(this.#original), this.#original).runbook ?? entry.runbook;
+    this.runbook = parseRunbook(readRunbookBytes(this.#original), this.#original).runbook ?? entry.runbook;
   }
 
   get runbookFile(): string {
@@ -112,7 +110,7 @@ export class RunbookFileEditor {
     const path = this.#pathOf(file);
     const onDisk = readBesideOnDisk(path);
     const bytesOf = (name: string) => (this.#texts.has(name) ? Buffer.from(this.read(name)) : onDisk(name));
-    const { runbook, findings } = parseRunbook(PLATFORM_STEPS, Buffer.from(this.read(file)), path, bytesOf);
+    const { runbook, findings } = parseRunbook(Buffer.from(this.read(file)), path, bytesOf);
     if (runbook === null) throw toRunbookError(findings, path);
   }
 

@@ -22,7 +22,7 @@ import { viewIncidentByName } from '../../recovery/incident/incidents.ts';
 import type { RunManager } from '../../recovery/run/manager/run-manager.ts';
 import { type Examination, listRestoredSecrets } from '../../rebuild/restored-secrets.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
-import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 export interface RotationFolder {
   dataDir: string;

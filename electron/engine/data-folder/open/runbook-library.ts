@@ -15,7 +15,6 @@ import {
 import type { DataFolderOptions } from './folder-options.ts';
 import { readTrustedKeys } from './trusted-keys.ts';
 import { withoutHiddenExamples } from '../../runbooks/format/examples.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 export interface RunbookLibrary {
   readonly dataDir: string;
@@ -97,9 +96,8 @@ export function libraryOptions(
   dataDir: string,
   journal: Pick<JournalReader, 'events'>,
   device: string | null,
-): Required<Pick<LibraryOptions, 'platforms' | 'verifiers' | 'verify'>> {
+): Required<Pick<LibraryOptions, 'verifiers' | 'verify'>> {
   return {
-    platforms: PLATFORM_STEPS,
     verifiers: readTrustedKeys(dataDir, device),
     verify: { minimumVersion: acceptedVersion(journal) },
   };
@@ -112,7 +110,6 @@ export function withCurrentTrust<Deps extends { dataDir: string; journal: Journa
   const trust = () => libraryOptions(deps.dataDir, deps.journal, deps.journal.device.vkey);
   return {
     ...deps,
-    platforms: PLATFORM_STEPS,
     get verifiers() {
       return trust().verifiers;
     },

@@ -38,8 +38,8 @@ import { NO_TLS_ON_SERVER } from '../../../contract/prerequisites.ts';
 import { listSqlDatabases } from '../system-plan/health-check/plan-health-check.ts';
 import { listCheckKinds } from './health-check.ts';
 import { HOST_JOBS } from '../../runbooks/system-file/platforms/jobs-model.ts';
-import { findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import { warnOfCertificates } from '../../snapshots/checks/certificate-holders.ts';
+import { findUnconfinable } from '../../platforms/kubernetes/controllers.ts';
 
 /** Keyed by the id of the data item. */
 export type Offers = ReadonlyMap<string, readonly OfferedBackup[]>;

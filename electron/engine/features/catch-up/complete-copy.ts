@@ -5,7 +5,6 @@ import { readChunks } from '../../base/files/file-access.ts';
 import { DPKG_FOLDER, parseStatus } from '../../platforms/server/dpkg/database.ts';
 import { END_OF_ARCHIVE } from '../../platforms/server/rebuild/call-merge.ts';
 import { setupOf } from '../../platforms/server/rebuild/server-snapshot.ts';
-import { nulSeparated } from '../../rebuild/task.ts';
 import { isInside } from '../../snapshots/sources/host-files.ts';
 import { archiveOf } from '../../snapshots/store/files-archive.ts';
 import { listStoredLayers, type StoredLayer } from '../../snapshots/store/layer-images.ts';
@@ -14,6 +13,7 @@ import type { SnapshotStore } from '../../snapshots/store/store.ts';
 import type { CopyHost } from '../lost-server/copy-host.ts';
 import type { RestoredRoot } from '../lost-server/restore-root.ts';
 import { listDeleted, listForeign, type PartialBackup } from './partial-backup.ts';
+import { nulSeparated } from '../../rebuild/host.ts';
 
 const EXTRACT = `tar -x -i -p -f - --numeric-owner --skip-old-files --acls --xattrs --xattrs-include='*' -C "$1"`;
 /** A sandbox may lack an id. */

@@ -15,7 +15,6 @@ import { parseDocuments, readDeploymentFile, textAt } from '../../base/files/for
 import type { Inventory, ListedAsset } from '../../snapshots/inventory/inventory.ts';
 import { ownPathOf } from '../../runbooks/system-file/rebuild/data-of-target.ts';
 import { engineOfFamily, type BoundDatabase, databaseOf } from '../../databases/registry.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 export interface CoveredSystem extends System {
   folder: string;
@@ -41,7 +40,7 @@ export function readSystemFile(file: string): CoveredSystem | string | null {
   if (first !== undefined) return `line ${first.line}: ${first.message.replace(/\.$/u, '')}`;
   if (system === null) return fault ?? 'the file has no system name, or its file name does not match the system name';
   const runbooks = filesBeside(dirname(file))
-    .flatMap((path) => (path.endsWith(RUNBOOK_SUFFIX) ? (entryOf(PLATFORM_STEPS, path, NOT_SIGNED).runbook ?? []) : []))
+    .flatMap((path) => (path.endsWith(RUNBOOK_SUFFIX) ? (entryOf(path, NOT_SIGNED).runbook ?? []) : []))
     .filter(({ front }) => front.system === system.definition.system);
   return { ...system, folder: dirname(file), runbooks };
 }

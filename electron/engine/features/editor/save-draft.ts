@@ -19,7 +19,6 @@ import { mapFindingToSource, readBesideOnDisk } from '../../runbooks/format/incl
 import { lintDraft } from '../../runbooks/format/lint.ts';
 import { COMMAND_RULES } from '../../runbooks/format/lint/command-rules.ts';
 import { parseRunbook } from '../../runbooks/format/parse.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 /** Returns a runbook of the system whose files can be changed. */
 function findEditable(folder: DataFolder, system: string) {
@@ -146,7 +145,7 @@ function reviewRunbook({ path, text, ids, keyAt }: PlannedRunbook, { others }: S
     const planned = others.get(join(dirname(path), file));
     return planned === undefined ? onDisk(file) : Buffer.from(planned);
   };
-  const { findings, draft, origins } = parseRunbook(PLATFORM_STEPS, Buffer.from(text), path, readBeside);
+  const { findings, draft, origins } = parseRunbook(Buffer.from(text), path, readBeside);
   const advice = draft === null ? [] : lintDraft(draft, at).map((one) => mapFindingToSource(one, origins));
   const problems = [...findings, ...advice]
     .filter(isShown)

@@ -4,6 +4,7 @@ import { neededPrograms } from '../../runbooks/format/needed-programs.ts';
 import { listCheckedPrograms } from '../../runbooks/kit/missing-items.ts';
 import { listStockPrograms } from '../../restore/staging/sheet-instructions.ts';
 import type { StockStep } from './stock/work-folders.ts';
+import { actionsOf } from '../../../contract/step.ts';
 
 /** They open a kit without Blackstart. */
 const OPENERS = ['ssss-combine', 'age', 'age-keygen'];
@@ -17,7 +18,8 @@ function listProgramsOfSteps({ steps }: Runbook): string[] {
     const commands = [block, ...(block.actions ?? [])].flatMap(
       ({ run, pipe }) => pipe ?? (run === undefined ? [] : [run]),
     );
-    return commands.flatMap((argv) => neededPrograms(argv));
+    const samples = actionsOf(block).flatMap(({ work }) => work?.samples ?? []);
+    return [...commands, ...samples].flatMap((argv) => neededPrograms(argv));
   });
 }
 

@@ -14,7 +14,6 @@ import { readEntries, type RunbookPlace, type Survey, surveyFiles } from '../../
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { fillCheck, valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import { libraryOptions } from '../../data-folder/open/runbook-library.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 export interface PackedEntry extends LibraryEntry {
   runbook: Runbook;
@@ -110,7 +109,7 @@ function addToGroup(
   groups: RunbookGroup[],
   { from, folder, file, original }: Candidate,
 ): string | null {
-  const entries = readEntries(PLATFORM_STEPS, { folder, file });
+  const entries = readEntries({ folder, file });
   const { files, bytes, notPortable } = surveyFiles({ folder, file }, entries);
   if (notPortable !== null) return notPortable;
   const valid = entries.flatMap(({ runbook, ...entry }) => (runbook === null ? [] : [{ ...entry, runbook }]));

@@ -13,7 +13,6 @@ import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { decryptWithStoredKey } from './decrypt-kit.ts';
 import { locateKitBackups } from '../test-and-restore/locate-backups.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 export interface KitSetup {
   kit: InstalledKit;
@@ -49,7 +48,7 @@ export async function setUpKit(folder: DataFolder, request: Parameters<KitManage
     });
   }
   const listed = new Set(folder.library.list().map(({ path }) => path));
-  const own = options.withKit === false ? [] : listAddedEntries({ platforms: PLATFORM_STEPS, journal, dataDir });
+  const own = options.withKit === false ? [] : listAddedEntries({ journal, dataDir });
   return {
     kit,
     people,

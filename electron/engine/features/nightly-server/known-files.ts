@@ -12,7 +12,6 @@ import { listKitPaths } from '../../runbooks/kit/kit-files.ts';
 import { KIT_PATHS } from '../../runbooks/kit/kit-layout.ts';
 import { BlobReference, KIT_ACCEPTED } from '../../runbooks/kit/nightly-server-events.ts';
 import { readEntries, relativePath } from '../../runbooks/own-runbooks/survey.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 /** One folder of runbooks in a kit. */
 export interface PublishedFolder {
@@ -24,7 +23,7 @@ export function listPublishedFolders(kit: string): PublishedFolder[] {
   const root = join(kit, KIT_PATHS.addedRunbooks);
   return namesInFolder(root).map((name) => {
     const from = join(root, name);
-    return { from, entries: readEntries(PLATFORM_STEPS, { folder: from, file: null }) };
+    return { from, entries: readEntries({ folder: from, file: null }) };
   });
 }
 

@@ -5,8 +5,8 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import type { Snapshot } from '../../../contract/snapshot.ts';
 import { firstSite, type MeasuredSites } from '../../comparison/sites/measured.ts';
 import { BaselineStore } from '../../comparison/store.ts';
-import { endpointOf } from '../../rebuild/health-tasks.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
+import { endpointOf } from '../../rebuild/request-page.ts';
 
 export interface Endpoint {
   port: number;

@@ -14,9 +14,9 @@ export async function prepareSandboxSetting(
   { dataDir, options }: DataFolder,
   { sandbox, address }: { sandbox: string; address: string },
 ): Promise<NodeSetting> {
-  const args = { context: parseClusterAddress(sandbox)?.context ?? sandbox, namespace: '' };
+  const kube = { context: parseClusterAddress(sandbox)?.context ?? sandbox, namespace: '' };
   const env = withToolbox(toolEnvironment(options.env, CLUSTER_VARIABLES), dataDir);
-  const cluster = new Cluster({ args, env, signal: new AbortController().signal });
+  const cluster = new Cluster({ kube, env, signal: new AbortController().signal });
   const at = await findListenAddress(cluster, address, 'sandbox');
   return (await prepareSandbox({ dataDir, clock: options.clock }, at)).setting;
 }

@@ -12,7 +12,7 @@ import { runbookOf } from '../../recovery/run/state/plan.ts';
 import { SnapshotStore } from '../../snapshots/store/store.ts';
 import { findItem } from './find-item.ts';
 import { listDependentSystems, removalScript, stopImageServer } from './image-server.ts';
-import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const MAX_TEXT_LENGTH = 1500;
 
@@ -43,7 +43,7 @@ async function moveSite(
   try {
     const snapshot = store.get(site.system, readValue(values, 'snapshot_id'));
     const evidence = await moveImages({
-      args: { context, namespace, kubeconfigs: values[`${place}.kubeconfig`] ?? '' },
+      kube: { context, namespace, kubeconfigs: values[`${place}.kubeconfig`] ?? '' },
       values: { registry },
       env: withToolbox(toolEnvironment(options.env, front.env_pass ?? []), dataDir),
       clock: options.clock,

@@ -2,15 +2,14 @@
 import { EngineError } from '../../../contract/errors.ts';
 import { parseServedRegistry } from '../../../contract/image-server.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
-import { actionsOf } from '../../../contract/step.ts';
+import { sendsImagesToCluster } from '../../../contract/step.ts';
 import { HOW_TO_SELECT, parseRegistry } from '../../platforms/kubernetes/rebuild/registry.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
 import { parseAddress, PORTS } from '../../snapshots/image-server/address.ts';
-import { hasTask } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 /** Returns the parameter `registry`, or null if the runbook sends no images to a cluster. */
 export function imageSourceOf({ steps, front }: Runbook, params: Readonly<Record<string, string>>): string | null {
-  const isNeeded = steps.some(({ block }) => actionsOf(block).some((action) => hasTask(action, 'cluster-push')));
+  const isNeeded = steps.some(({ block }) => sendsImagesToCluster(block));
   return isNeeded ? (params['registry'] ?? defaultsOf(front)['registry'] ?? '') : null;
 }
 

@@ -7,7 +7,6 @@ import { withToolbox } from '../../checks/readiness/readiness.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor } from '../../data-folder/open/run-readiness-checks.ts';
 import type { Neighbour } from '../../platforms/kubernetes/rebuild/neighbours.ts';
-import { controllersOf, findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import {
   type NamespaceSpec,
   type SandboxNamespace,
@@ -19,6 +18,7 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { namespaceSpecOf, readGraph, rebuildsNamespace, type SelectedSystem } from './select-systems.ts';
 import { errorMessage } from '../../../contract/error-message.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
+import { controllersOf, findUnconfinable } from '../../platforms/kubernetes/controllers.ts';
 
 export type RehearsedSystem = SelectedSystem & { params: Record<string, string> };
 

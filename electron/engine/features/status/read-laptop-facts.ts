@@ -39,7 +39,6 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { readSizes } from '../../rebuild/read-sizes.ts';
 import type { CapacityFacts } from './judge-capacity.ts';
-import { findUnconfinable } from '../../platforms/kubernetes/steps/controllers.ts';
 import type { Finding } from '../../../contract/findings.ts';
 import { type FirstSeen, readFirstSeen } from '../../findings/first-seen.ts';
 import { hasProductionChanged } from '../../snapshots/store/changes.ts';
@@ -54,6 +53,7 @@ import { findSinglePoints, type HostNames } from './single-points.ts';
 import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts';
 import { findingsOfExclusions } from './exclusions.ts';
 import { listCheckFindings } from '../health-checks/check-findings.ts';
+import { findUnconfinable } from '../../platforms/kubernetes/controllers.ts';
 
 export interface SnapshotFacts {
   latest: string | null;

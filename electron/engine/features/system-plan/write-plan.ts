@@ -14,7 +14,6 @@ import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { parseOrReuse } from '../../runbooks/format/parse-recent.ts';
 import type { ParsedRunbook } from '../../runbooks/format/parse.ts';
 import { type PlannedRunbook, SECTIONS, type SystemPlan } from './system-plan.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
 
 const NEEDS_LIST = /\bneeds:(?:\s*\[[^\]]*\]|(?:\n *- [\w-]+$)+)/gmu;
 
@@ -47,7 +46,7 @@ export function writePlan(plan: SystemPlan, untried: Untried | null = null): Pla
 }
 
 export function parsePlanned(path: string, { runbook, beside }: PlanTexts): ParsedRunbook {
-  return parseOrReuse(PLATFORM_STEPS, Buffer.from(runbook), path, (file) => {
+  return parseOrReuse(Buffer.from(runbook), path, (file) => {
     const text = beside.get(file);
     return text === undefined ? readBesideOnDisk(path)(file) : Buffer.from(text);
   });

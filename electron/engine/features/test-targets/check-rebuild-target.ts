@@ -12,7 +12,7 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 import { withToolbox } from '../../checks/readiness/readiness.ts';
 import { runWithSecrets } from '../../checks/readiness/run-with-secrets.ts';
 import { paramsOfScope, runbookFolder } from '../../recovery/run/manager/start.ts';
-import { fillTemplate } from '../../base/shell/template.ts';
+import { fillTemplate, escapeTemplate } from '../../base/shell/template.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
 import { toArgv } from '../../base/shell/placed-command.ts';
 import { requireSnapshots } from '../../runbooks/system-file/rebuild/compile-rebuild.ts';
@@ -21,7 +21,6 @@ import { inspectServer } from '../../runbooks/system-file/cluster/outside-databa
 import { ResolvedTargets, wrapForTarget } from '../../runbooks/system-file/resolved-targets.ts';
 import { defaultsOf } from '../../runbooks/system-file/health-check-address.ts';
 import { checkRebuild } from '../../platforms/check-rebuild.ts';
-import { toCommandResult } from '../../rebuild/command-result.ts';
 import { failed } from '../../rebuild/findings.ts';
 import { findDatabaseHosts } from '../../platforms/kubernetes/rebuild/outside-servers.ts';
 import { selectSnapshot } from '../../rebuild/select-snapshot.ts';
@@ -30,10 +29,12 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { valuesFor, withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { fillCommand, nullIfInconclusive } from './target-access.ts';
 import { leadingRestore } from '../../rebuild/leading-restore.ts';
-import { hasTask, parseTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
-import { readValue } from '../../runbooks/system-file/rebuild/task-values.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import type { CheckRequest } from '../../rebuild/platform.ts';
+import { NO_CLUSTER, KubeTarget } from '../../../contract/engine-work.ts';
+import { toCommandResult, Host } from '../../rebuild/host.ts';
+import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
+import { readValue } from '../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 type Values = Readonly<Record<string, string>>;
 
@@ -95,10 +96,9 @@ async function check(
   const known = { ...values, ...pinsOf(system, values, env), ...findDatabaseHosts(snapshot, system, values) };
   const commandOn = (name: string, argv: string[], readsInput = false): string[] =>
     fillCommand(toArgv(wrapForTarget(resolver.place(name), { argv, env: {}, readsInput })), known) ?? [];
-  const { args = {} } =
-    runbook.steps.flatMap(({ block }) => actionsOf(block)).find((action) => hasTask(action, 'check-target'))?.task ??
-    {};
-  const filled = Object.entries(args).map(([name, text]) => [name, fillTemplate(text, known, { in: 'text' })]);
+  const { kube = NO_CLUSTER } =
+    runbook.steps.flatMap(({ block }) => actionsOf(block)).find(({ work }) => work)?.work ?? {};
+  const fill = (text: string): string => fillTemplate(text, known, { in: 'text' });
   const defaults = defaultsOf(runbook.front);
   return checkRebuild({
     store,
@@ -114,12 +114,12 @@ async function check(
     isQuick: true,
     isPreflight: true,
     ...neighbours,
-    args: parseTaskArgs('check-target', Object.fromEntries(filled)),
+    kube: KubeTarget.parse(fillNestedTemplates(kube, fill)),
     open: key === null ? null : () => store.open(snapshot, key.bytes()),
-    run: async (stdin = { bytes: new Uint8Array() }) =>
-      toCommandResult(
-        await runProgram(context, { ...request, argv: commandOn(settings.on, ['sh', '-s'], true), stdin }),
-      ),
+    host: new Host(async ({ argv, input: stdin = { bytes: new Uint8Array() } }) => {
+      const placed = commandOn(settings.on, argv.map(escapeTemplate), true);
+      return toCommandResult(await runProgram(context, { ...request, argv: placed, stdin }));
+    }),
     async askServer(database) {
       const argv = commandOn(database.place, inspectServer(resolver.place(database.place), database));
       const outcome = await runWithSecrets(context, { ...request, argv }).catch(nullIfInconclusive);

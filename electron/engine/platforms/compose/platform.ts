@@ -15,11 +15,11 @@ import { discoverLocalProject, discoverProjects } from './read/discover-projects
 import { defaultFolder } from './read/read-local-project.ts';
 import { COMPOSE_VERBS, subjectOfProject } from './read/subject.ts';
 import { listMissingBuildContexts } from './rebuild/build-contexts.ts';
-import { COMPOSE } from './rebuild/tasks.ts';
 import { serviceImages } from './rebuild/images.ts';
 import { COMPOSE_FILES } from './read/list-assets.ts';
 import { ITEM_ID } from '../server/server-item.ts';
 import { measureOnHost } from '../measure-on-host.ts';
+import { COMPOSE } from './rebuild/rebuild-project.ts';
 
 const hostAccess = (folder: SourceFolder, request: SourceRequest<ComposeSettings>): HostAccess | null =>
   request.settings.file === undefined ? accessTo(folder, request) : null;

@@ -16,10 +16,10 @@ import { sourceWithPrograms } from '../systemd/read/programs.ts';
 import { listJobInstances } from './measure-jobs.ts';
 import { JOB_PATHS, listJobs } from './read/list-jobs.ts';
 import { JOB_VERBS, JOBS_SUBJECT } from './read/subject.ts';
-import { JOBS } from './rebuild/tasks.ts';
 import { ITEM_ID } from '../server/server-item.ts';
 import { jobsOf } from './paused-state.ts';
 import { measureOnHost } from '../measure-on-host.ts';
+import { JOBS } from './rebuild/rebuild-jobs.ts';
 
 /** A job that the system file does not list is paused too. */
 const MAX_PAUSED = 100;

@@ -8,9 +8,9 @@ import { discoverNamespaces, readClusterInventory } from './read/discover-namesp
 import { itemsOfSystem } from './read/judge-namespaces.ts';
 import { accessToCluster, kubernetesSource } from './read/kubernetes-source.ts';
 import { prepareReadOnlyRole } from './read/read-only-role.ts';
-import { KUBERNETES } from './rebuild/tasks.ts';
 import { KUBERNETES_FILES } from './read/list-assets.ts';
 import { KUBERNETES_MEASURING } from './measure/measuring.ts';
+import { KUBERNETES } from './rebuild/rebuild-namespace.ts';
 
 export const KUBERNETES_PLATFORM: Platform<KubernetesSettings, KubernetesNamespace> = {
   ...KUBERNETES,

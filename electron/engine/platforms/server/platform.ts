@@ -1,7 +1,6 @@
 /** Everything on a server outside its containers: software, accounts, settings, services, databases, jobs and files. */
 import { ANNOUNCE_HOST_KEY } from '../../../contract/rebuild-offers.ts';
 import type { WholeServer } from '../../../contract/snapshot.ts';
-import type { TaskContext } from '../../rebuild/task.ts';
 import { onHost } from '../../rebuild/on-host.ts';
 import type { SettingsOf } from '../../runbooks/system-file/platforms/platform-model.ts';
 import { SERVER_MODEL } from '../../runbooks/system-file/platforms/server-model.ts';
@@ -17,7 +16,6 @@ import { listServerInstances } from './instances.ts';
 import { serverSource } from './read/server-source.ts';
 import { SERVER_SUBJECT, WHOLE_SERVER_VERBS } from './read/subject.ts';
 import { isJobsOnly } from './rebuild/jobs-only.ts';
-import { SERVER } from './rebuild/tasks.ts';
 import { WHOLE_SERVER } from './server-item.ts';
 import { measureServer } from './measure/read-state.ts';
 import { pluralize } from '../../../contract/wording.ts';
@@ -28,13 +26,15 @@ import { listRestoredFolders } from './rebuild/restored-folders.ts';
 import type { SiteHandover } from '../../../contract/rebuild.ts';
 import { toItemLine } from '../../audit-log/action-items/reduce-action-items.ts';
 import { listServerRecords } from './site/dns/search-servers.ts';
+import type { RebuildContext } from '../../rebuild/context.ts';
+import { SERVER } from './rebuild/rebuild-server.ts';
 
 const CHECK_JOBS = scriptFile(new URL('./measure/check-jobs.sh', import.meta.url));
 /** The hand-over must fit into one event of the audit log. */
 const MAX_ACTION_ITEMS = 8;
 
 /** The cutover repeats what the merge has left to do, because few operators read the output of a step that succeeded. */
-async function listActionItems(context: TaskContext, elsewhere: readonly string[]): Promise<string[]> {
+async function listActionItems(context: RebuildContext, elsewhere: readonly string[]): Promise<string[]> {
   const listed = elsewhere.map(toItemLine);
   const raised = (context.records?.listActionItems() ?? []).filter((title) => !listed.includes(title));
   const more = raised.length > MAX_ACTION_ITEMS ? ['Review the other action items of this run'] : [];
@@ -42,7 +42,7 @@ async function listActionItems(context: TaskContext, elsewhere: readonly string[
   return [...raised.slice(0, MAX_ACTION_ITEMS), ...more, ...(isOffered ? [] : [ANNOUNCE_HOST_KEY])];
 }
 
-async function listOwnWork(context: TaskContext): Promise<Partial<SiteHandover>> {
+async function listOwnWork(context: RebuildContext): Promise<Partial<SiteHandover>> {
   if (isJobsOnly(context)) return {};
   const elsewhere = await listChangesElsewhere(context);
   context.records?.raiseActionItems(elsewhere);

@@ -12,9 +12,9 @@ import { discoverServices } from './read/discover-services.ts';
 import { subjectOfUnits, SYSTEMD_VERBS } from './read/subject.ts';
 import { systemdSource } from './read/systemd-source.ts';
 import { fullUnitName } from './read/units.ts';
-import { SYSTEMD } from './rebuild/tasks.ts';
 import { ITEM_ID } from '../server/server-item.ts';
 import { measureOnHost } from '../measure-on-host.ts';
+import { SYSTEMD } from './rebuild/rebuild-services.ts';
 
 export const SYSTEMD_PLATFORM: Platform<SettingsOf<'systemd'>, SystemdServices> = {
   ...onHost(SYSTEMD),

@@ -13,7 +13,6 @@ import type { WrittenStep } from '../../../contract/written-step.ts';
 import { databaseOf } from '../../databases/registry.ts';
 import { valuesFilledInto } from '../../base/shell/template.ts';
 import { deriveChecks, TARGET_CHECK_PREFIX } from '../../runbooks/system-file/derived-checks.ts';
-import { addClaimDryRuns } from '../../platforms/kubernetes/steps/claim-dry-runs.ts';
 import { addressCapture, listOutsideDatabases } from '../../runbooks/system-file/cluster/outside-databases.ts';
 import { ResolvedTargets } from '../../runbooks/system-file/resolved-targets.ts';
 import { compileCheck, compileStep } from '../../runbooks/system-file/compile.ts';
@@ -28,9 +27,8 @@ import {
 import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import { withRecoveryTime } from './recovery-time-param.ts';
 import { rebuildsAsRoot, withSudo } from '../../runbooks/system-file/rebuild/new-login.ts';
-import { addTaskArgs } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { ownerOfTarget, SKIP_OWNED_DATABASES } from '../../runbooks/system-file/cluster/database-owners.ts';
-import { PLATFORM_STEPS } from '../../platforms/steps.ts';
+import { addClaimDryRuns } from '../../runbooks/system-file/cluster/claim-dry-runs.ts';
 
 interface OpenField {
   /** `field` is the target's field, and `word` is the suffix of the parameter name. */
@@ -224,10 +222,7 @@ function exposeParams(runbook: Runbook, only?: readonly string[]): Runbook {
   const steps = runbook.steps.map(({ written, ...step }): Step => {
     if (written === undefined) return step;
     const isLeftOut = step.block.modes?.live === 'skip' && stageRequestOf(step.block) === undefined;
-    const block = asBefore(
-      compileStep(isLeftOut ? written : opener.step(written), resolver, PLATFORM_STEPS),
-      step.block,
-    );
+    const block = asBefore(compileStep(isLeftOut ? written : opener.step(written), resolver), step.block);
     return { ...step, block: opener.unlessOwnerRestores(block, system.definition) };
   });
   if (newHost !== undefined) dependOnRestorePoints(steps);
@@ -250,9 +245,9 @@ export function withParamsOfMode(runbook: Runbook, mode: Mode): Runbook {
 
 /** The restore point selects the snapshot, so changing it must affect that step too. */
 function dependOnRestorePoints(steps: readonly Step[]): void {
-  const copies = steps.flatMap(({ block }) => stageRequestOf(block)?.copy ?? []).join(' ');
-  for (const action of steps.flatMap(({ block }) => actionsOf(block)))
-    addTaskArgs(action, 'select-snapshot', { restore_points: copies });
+  const copies = steps.flatMap(({ block }) => stageRequestOf(block)?.copy ?? []);
+  for (const { work } of steps.flatMap(({ block }) => actionsOf(block)))
+    if (work?.call.do === 'check-target') work.reads.push(...copies);
 }
 
 /** Preserves a partial runbook's changes to the step, and the name that finds the database or folder in a backup. */

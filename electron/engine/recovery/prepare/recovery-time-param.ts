@@ -4,7 +4,6 @@ import { RECOVERY_TIME } from '../../../contract/point-in-time.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { actionsOf, type StepAction, type StepBlock } from '../../../contract/step.ts';
 import { describeTime } from '../../runbooks/system-file/compile-restore.ts';
-import { addTaskArgs, hasTask } from '../../runbooks/system-file/rebuild/declared-tasks.ts';
 
 const PARAM: Extract<Param, { type: 'datetime' }> = {
   type: 'datetime',
@@ -44,11 +43,12 @@ function withTimeInStep({ block, rehearsed, hosted, ...step }: Step): Step {
 }
 
 function withTimeInBlock(given: StepBlock): StepBlock {
-  if (!actionsOf(given).some((action) => restoresData(action) || hasTask(action, 'select-snapshot'))) return given;
+  if (!actionsOf(given).some(restoresData) && given.at?.verb !== 'check-target') return given;
   const block = structuredClone(given);
   for (const action of actionsOf(block)) {
     // The time selects the snapshot, so changing it must affect that step too.
-    addTaskArgs(action, 'select-snapshot', { [RECOVERY_TIME]: TEMPLATE });
+    if (action.work?.call.do === 'check-target' && !action.work.reads.includes(TEMPLATE))
+      action.work.reads.push(TEMPLATE);
     if (action.rds !== undefined) action.rds.time ??= TEMPLATE;
     if (action.stage === undefined || action.stage.time !== undefined) continue;
     action.stage.time = TEMPLATE;

@@ -78,7 +78,7 @@ export function checkRunbookText(text: string, path: string | null, options: Lin
   const bytes = Buffer.from(text);
   const file = path ?? 'unsaved.runbook.md';
   const { id, findings } = lintRunbook(bytes, file, options);
-  return { id, findings, runbook: parseOrReuse(options.platforms, bytes, file).runbook };
+  return { id, findings, runbook: parseOrReuse(bytes, file).runbook };
 }
 
 /** Returns the text without the `unreviewed` flags of its steps. */

@@ -28,7 +28,6 @@ import { findSystem, type SystemLookup } from '../system-file/read-system.ts';
 import { withSharedFront } from '../system-file/shared-values.ts';
 import { findImpliedStep, IMPLIED_VERBS, type ImpliedVerb } from '../system-file/rebuild/implied-steps.ts';
 import { moveEndOfRecovery } from '../system-file/rebuild/script-steps.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 import { withBlanksAsSecrets, withSecretVariables } from './secret-blanks.ts';
 
 export interface Assembled {
@@ -85,14 +84,12 @@ export class Assembly {
   private readonly outline: Outline;
   private readonly path: string;
   private readonly readBeside: ReadBeside;
-  private readonly platforms: PlatformSteps;
 
-  constructor(outline: Outline, path: string, readBeside: ReadBeside, platforms: PlatformSteps) {
+  constructor(outline: Outline, path: string, readBeside: ReadBeside) {
     this.outline = outline;
     this.path = path;
     this.readBeside = readBeside;
-    this.platforms = platforms;
-    this.joiner = new SystemJoiner(null, platforms, this.findings);
+    this.joiner = new SystemJoiner(null, this.findings);
   }
 
   /** The result has no digest yet, because the digest also covers the system file. */
@@ -217,7 +214,7 @@ export class Assembly {
     const { system, faults } = this.lookup;
     for (const { file, line, rule, message, fix } of faults)
       this.findings.push(errorAt(locate(['system']), rule, `In ${file}, line ${line}: ${message}`, fix));
-    this.joiner = new SystemJoiner(system, this.platforms, this.findings);
+    this.joiner = new SystemJoiner(system, this.findings);
     this.ownParams = isRecord(own['params']) ? Object.keys(own['params']) : [];
     return system === null ? own : withSharedFront(own, system);
   }

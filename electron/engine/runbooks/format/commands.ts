@@ -2,7 +2,7 @@
  * Finds the programs in a command line, including nested ones: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh
  * -c`.
  */
-import { stageRequestOf, type StepBlock } from '../../../contract/step.ts';
+import { stageRequestOf, type StepBlock, StepAction } from '../../../contract/step.ts';
 import { programBaseName, skipFolderPrefix } from '../../base/shell/placed-command.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
@@ -252,9 +252,12 @@ export interface StepCommandLine {
   use: CommandUse;
 }
 
+const samplesOf = (action?: StepAction): StepCommandLine[] =>
+  (action?.work?.samples ?? []).map((argv) => ({ argv, path: ['run'], use: 'run' }));
+
 export function commandLinesOf(block: StepBlock): StepCommandLine[] {
   const rows = rowsOf(block);
-  if (rows.length > 0) return rows.flatMap((row) => commandLinesOf(row.block));
+  if (rows.length > 0) return rows.flatMap((row) => [...commandLinesOf(row.block), ...samplesOf(row.action)]);
   const found: StepCommandLine[] = [];
   const add = (argv: readonly string[] | undefined, path: FieldPath, use: CommandUse): void => {
     if (argv !== undefined) found.push({ argv, path, use });

@@ -26,7 +26,6 @@ import { preparedRunbooks } from './prepared.ts';
 import { fromPrepared, unpackPrepared } from './prepared-form.ts';
 import { pathBelow } from '../../base/platform/paths.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 export const RUNBOOK_SUFFIX = '.runbook.md';
 const MAX_DEPTH = 6;
@@ -55,7 +54,6 @@ export interface LibraryEntry {
 }
 
 export interface LibraryOptions {
-  platforms: PlatformSteps;
   /** Trusted runbook signing keys. If there are none, no runbook counts as signed. */
   verifiers?: readonly Verifier[];
   verify?: VerifyRunbooksOptions;
@@ -98,7 +96,7 @@ export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook'
  * id is an error.
  * @throws EngineError `not-found` if a folder does not exist.
  */
-export function listRunbooks(folders: readonly string[], options: LibraryOptions): LibraryEntry[] {
+export function listRunbooks(folders: readonly string[], options: LibraryOptions = {}): LibraryEntry[] {
   const { added = [], kit } = options;
   const later = added.flatMap(({ id, runbook, addedAt = '' }) =>
     runbook !== null && addedAt > (kit?.importedAt ?? addedAt) ? id : [],
@@ -155,16 +153,16 @@ let unsignedBuiltIn: LibraryEntry[] | undefined;
 
 function readFolder(folder: string, options: LibraryOptions): LibraryEntry[] {
   const judged = judgeFolder(folder, options);
-  if (folder !== BUILT_IN || judged !== NOT_SIGNED) return readEntries(options.platforms, folder, judged);
-  unsignedBuiltIn ??= readEntries(options.platforms, folder, judged);
+  if (folder !== BUILT_IN || judged !== NOT_SIGNED) return readEntries(folder, judged);
+  unsignedBuiltIn ??= readEntries(folder, judged);
   return unsignedBuiltIn;
 }
 
-function readEntries(platforms: PlatformSteps, folder: string, judged: RunbookSignatures): LibraryEntry[] {
+function readEntries(folder: string, judged: RunbookSignatures): LibraryEntry[] {
   const paths = runbookPaths(folder);
   const digests: Digests = new Map();
   return [
-    ...paths.map((relative) => entryOf(platforms, join(folder, relative), judged, relative, digests)),
+    ...paths.map((relative) => entryOf(join(folder, relative), judged, relative, digests)),
     ...misnamedRunbooks(folder).map(({ path, finding }) => misnamedEntry(path, finding)),
   ];
 }
@@ -184,7 +182,6 @@ function misnamedEntry(path: string, finding: LintFinding): LibraryEntry {
 
 /** For a signed folder, uses only the verified bytes, including for included files. */
 export function entryOf(
-  platforms: PlatformSteps,
   path: string,
   { files, signature }: RunbookSignatures,
   relative = '',
@@ -194,7 +191,7 @@ export function entryOf(
     files === null ? readBesideOnDisk(path) : (file) => files.get(posix.join(posix.dirname(relative), file)) ?? null;
   try {
     const bytes = files?.get(relative) ?? readRunbookBytes(path);
-    const { runbook, findings, id, sha256, parts, included } = parseCached(platforms, bytes, path, readBeside, digests);
+    const { runbook, findings, id, sha256, parts, included } = parseCached(bytes, path, readBeside, digests);
     return {
       path,
       id,
@@ -218,13 +215,7 @@ const known = new Map<string, RunbookReadResult>();
 const MAX_KNOWN = 512;
 
 /** Caches results by content and path, because parsing is about 100 times slower than hashing. */
-function parseCached(
-  platforms: PlatformSteps,
-  bytes: Uint8Array,
-  path: string,
-  readBeside: ReadBeside,
-  digests: Digests,
-): RunbookReadResult {
+function parseCached(bytes: Uint8Array, path: string, readBeside: ReadBeside, digests: Digests): RunbookReadResult {
   const sha256 = hash('sha256', bytes);
   const key = `${sha256} ${path}`;
   const before = known.get(key) ?? readAhead(sha256, path);
@@ -238,7 +229,7 @@ function parseCached(
   const isSame = Object.entries({ ...before?.included, ...before?.passedOver }).every(
     ([file, digest]) => currentDigest(file) === digest,
   );
-  const read = before !== undefined && isSame ? before : withoutDraft(parseOrReuse(platforms, bytes, path, readBeside));
+  const read = before !== undefined && isSame ? before : withoutDraft(parseOrReuse(bytes, path, readBeside));
   known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
@@ -341,7 +332,7 @@ function beginsAsRunbook(path: string): boolean {
 export function findRunbook(
   wanted: string,
   folders: readonly string[],
-  options: LibraryOptions & { base?: string },
+  options: LibraryOptions & { base?: string } = {},
 ): LibraryEntry & { runbook: Runbook } {
   const entry = /[/\\]|\.(?:md|markdown|txt)$/iu.test(wanted)
     ? entryAt(wanted, folders, options)
@@ -359,7 +350,7 @@ function entryAt(
   const path = isAbsolute(wanted) ? wanted : resolve(options.base ?? process.cwd(), wanted);
   for (const folder of searchOrder(folders, options)) {
     const below = pathBelow(folder, path);
-    if (below !== null) return entryOf(options.platforms, path, judgeFolder(folder, options), below);
+    if (below !== null) return entryOf(path, judgeFolder(folder, options), below);
   }
   const entry = options.added?.find((one) => one.path === path) ?? entryOutsideLibrary(path, options);
   if (entry.error?.code === 'not-found') throw entry.error;
@@ -368,10 +359,10 @@ function entryAt(
 
 function entryOutsideLibrary(path: string, options: LibraryOptions): LibraryEntry {
   const folder = findManifestFolder(path);
-  if (folder === null) return entryOf(options.platforms, path, NOT_SIGNED);
+  if (folder === null) return entryOf(path, NOT_SIGNED);
   const judged = judgeFolder(folder, options);
   const below = pathBelow(folder, path) ?? '';
-  return entryOf(options.platforms, path, judged.files?.has(below) === true ? judged : NOT_SIGNED, below);
+  return entryOf(path, judged.files?.has(below) === true ? judged : NOT_SIGNED, below);
 }
 
 function entryById(id: string, folders: readonly string[], options: LibraryOptions): LibraryEntry {

@@ -18,10 +18,8 @@ import { isMain, type LintSubject, lintSubjectsOf } from './lint/subject.ts';
 import { parseOrReuse } from './parse-recent.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 export interface LintOptions {
-  platforms: PlatformSteps;
   /** Reference date for time-based rules. */
   at: Date;
   /**
@@ -81,13 +79,13 @@ function lintFile(path: string, options: LintOptions, known: RunbookCache): Lint
 
 /** @param path Location of the file, used to resolve the files that it references. */
 export function lintRunbook(bytes: Uint8Array, path: string, options: LintOptions, known?: RunbookCache): LintedFile {
-  const { findings, draft, id, sha256, origins } = parseOrReuse(options.platforms, bytes, path);
+  const { findings, draft, id, sha256, origins } = parseOrReuse(bytes, path);
   const advice =
     draft === null
       ? []
       : [
           ...lintDraft(draft, options.at),
-          ...lintReferencedRunbooks(options.platforms, draft, known),
+          ...lintReferencedRunbooks(draft, known),
           ...lintSystem(draft, options, known),
         ];
   return {
@@ -103,14 +101,9 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
 }
 
 /** The files next to the runbook may be newer than the copies on this laptop, so they take precedence. */
-function lintSystem(
-  draft: RunbookDraft,
-  { platforms, installed }: LintOptions,
-  known: RunbookCache = new Map(),
-): LintFinding[] {
+function lintSystem(draft: RunbookDraft, { installed }: LintOptions, known: RunbookCache = new Map()): LintFinding[] {
   if (installed === undefined) return [];
-  const nearby = (): Dependencies =>
-    dependenciesOfRunbooks(neighboursOf(platforms, draft.runbook.path, known).values());
+  const nearby = (): Dependencies => dependenciesOfRunbooks(neighboursOf(draft.runbook.path, known).values());
   return lintDependencies(draft, () => new Map([...installed(), ...nearby()]));
 }
 

@@ -1,7 +1,6 @@
 /** A runbook that is being saved is validated, linted and listed in turn. This parses it once for all three. */
 import { digestOf, type Input, readBesideOnDisk, recordingInputs } from './includes.ts';
 import { type ParsedRunbook, parseRunbook } from './parse.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 /** Each result holds the syntax trees of its files. */
 const MAX_RECENT = 12;
@@ -9,17 +8,12 @@ const MAX_RECENT = 12;
 const recent = new Map<string, { inputs: Input[]; parsed: ParsedRunbook }>();
 
 /** Like `parseRunbook`, but the result is shared and must not be changed. */
-export function parseOrReuse(
-  platforms: PlatformSteps,
-  bytes: Uint8Array,
-  path: string,
-  readBeside = readBesideOnDisk(path),
-): ParsedRunbook {
+export function parseOrReuse(bytes: Uint8Array, path: string, readBeside = readBesideOnDisk(path)): ParsedRunbook {
   const key = `${digestOf(bytes)} ${path}`;
   const before = recent.get(key);
   if (before?.inputs.every(({ file, digest }) => digestOf(readBeside(file)) === digest) === true) return before.parsed;
   const inputs: Input[] = [];
-  const parsed = parseRunbook(platforms, bytes, path, recordingInputs(readBeside, inputs));
+  const parsed = parseRunbook(bytes, path, recordingInputs(readBeside, inputs));
   recent.delete(key);
   recent.set(key, { inputs, parsed });
   const [oldest] = recent.keys();

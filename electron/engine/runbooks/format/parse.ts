@@ -21,7 +21,6 @@ import { readPart } from './parts.ts';
 import { repeated } from './rules/identity-rules.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
 import { withSystemNames } from '../system-file/shared-values.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 export interface RunbookReadResult {
   runbook: Runbook | null;
@@ -49,12 +48,7 @@ export interface ParsedRunbook extends RunbookReadResult {
 const hasError = (findings: readonly LintFinding[]): boolean => findings.some(({ severity }) => severity === 'error');
 
 /** @param path Used in the result and in messages, and to resolve included files. The file itself is not read. */
-export function parseRunbook(
-  platforms: PlatformSteps,
-  bytes: Uint8Array,
-  path: string,
-  readBeside = readBesideOnDisk(path),
-): ParsedRunbook {
+export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readBesideOnDisk(path)): ParsedRunbook {
   const ofFile = hash('sha256', bytes);
   const unread = {
     runbook: null,
@@ -71,15 +65,8 @@ export function parseRunbook(
   const own = parseOutline(decoded.text);
   const { outline, included, origins, findings: refusals } = insertIncludes(own, readBeside);
   if (outline === null)
-    return { ...unread, id: new Assembly(own, path, readBeside, platforms).finish().id, included, findings: refusals };
-  const {
-    draft,
-    findings,
-    id,
-    parts: blocks,
-    lookup,
-    ownParams,
-  } = new Assembly(outline, path, readBeside, platforms).finish();
+    return { ...unread, id: new Assembly(own, path, readBeside).finish().id, included, findings: refusals };
+  const { draft, findings, id, parts: blocks, lookup, ownParams } = new Assembly(outline, path, readBeside).finish();
   const { system } = lookup;
   const passedOver: Record<string, string> = {};
   const ownFiles = [system?.file, system?.compose?.file, system?.formerFile];

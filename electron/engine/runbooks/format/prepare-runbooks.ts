@@ -5,15 +5,14 @@ import { runbookPaths } from './library.ts';
 import { parseRunbook } from './parse.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 import { toPrepared } from './prepared-form.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 /** Parses every valid runbook below a folder. Invalid ones are skipped, and report their errors when opened. */
-export function prepareRunbooks(platforms: PlatformSteps, folder: string): Map<string, Buffer> {
+export function prepareRunbooks(folder: string): Map<string, Buffer> {
   return new Map(
     runbookPaths(folder).flatMap((relative): [string, Buffer][] => {
       const path = join(folder, relative);
       const bytes = readRunbookBytes(path);
-      const prepared = toPrepared(parseRunbook(platforms, bytes, '', readBesideOnDisk(path)));
+      const prepared = toPrepared(parseRunbook(bytes, '', readBesideOnDisk(path)));
       return prepared === null ? [] : [[digestOf(bytes), prepared]];
     }),
   );

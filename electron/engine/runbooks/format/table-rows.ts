@@ -44,7 +44,7 @@ export function rowsOf(block: StepBlock): TableRow[] {
 
 function rowOfAction(block: StepBlock, action: StepAction): TableRow {
   const { title, stage: _stage, by_hand: _byHand, only_if: _onlyIf, hides_rows: _hidesRows, ...rest } = action;
-  const { on_failure: _onFailure, task: _task, rds: _rds, run_with_feeder: _withFeeder, ...others } = rest;
+  const { on_failure: _onFailure, work: _work, rds: _rds, run_with_feeder: _withFeeder, ...others } = rest;
   const { health_check: _healthCheck, team_script: _teamScript, ...program } = others;
   return { name: title, action, block: { ...block, kind: 'run', actions: undefined, ...program } };
 }

@@ -12,7 +12,7 @@ import { checkRunbookSignatures, NOT_SIGNED, type RunbookSignatures } from '../f
 import { folderOf, originalPath, readAdditions, readRecordedFiles, type Addition } from './added-state.ts';
 import { compareFiles, formatSignedList, readEntries, relativePath, surveyFiles, type RunbookPlace } from './survey.ts';
 
-export interface AddedSources extends Pick<LibraryOptions, 'platforms' | 'verifiers' | 'verify'> {
+export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify'> {
   journal: Pick<JournalReader, 'events' | 'blobs'>;
   dataDir: string;
 }
@@ -37,19 +37,19 @@ export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
 
 /** Never returns an empty array. A missing runbook is listed with an error, so it is noticed before an incident. */
 export function entriesOfAddition(addition: Addition, sources: AddedSources): LibraryEntry[] {
-  const { platforms, dataDir } = sources;
+  const { dataDir } = sources;
   const place = { folder: folderOf(addition, dataDir), file: addition.file };
   const path = join(place.folder, place.file ?? '');
   // An unavailable disk must not prevent other runbooks from being listed.
-  const entries = attempt(() => (existsSync(path) ? readEntries(platforms, place) : [])) ?? [];
+  const entries = attempt(() => (existsSync(path) ? readEntries(place) : [])) ?? [];
   if (entries.length === 0) {
     const error = new EngineError('not-found', `The runbook at ${path} no longer exists.`, {
       hint: 'Connect its disk, or add the runbook again.',
     });
-    return [{ ...entryOf(platforms, path, NOT_SIGNED), error, missingSource: addition.from }];
+    return [{ ...entryOf(path, NOT_SIGNED), error, missingSource: addition.from }];
   }
   const judged = judge(addition, place, entries, sources);
-  return entries.map((entry) => entryOf(platforms, entry.path, judged, relativePath(place.folder, entry.path)));
+  return entries.map((entry) => entryOf(entry.path, judged, relativePath(place.folder, entry.path)));
 }
 
 function judge(

@@ -40,13 +40,12 @@ export function planAddition(
   from: string,
   sources: PlanSources,
 ): { plan: AddPlan; place: RunbookPlace; survey: Survey; former: Addition | undefined; superseded: Addition[] } {
-  const { journal, dataDir, clock, platforms } = sources;
+  const { journal, dataDir, clock } = sources;
   const former = readAdditions(journal).find((one) => one.from === from);
   const isOnlyCopy = former?.copy != null && !existsSync(from);
   const place = isOnlyCopy ? { folder: folderOf(former, dataDir), file: former.file } : placeOf(from, dataDir);
-  const entries = readEntries(platforms, place);
+  const entries = readEntries(place);
   const linted = lintPaths(place.file === null ? [place.folder] : entries.map(({ path }) => path), {
-    platforms,
     at: new Date(clock.now()),
   }).files;
   if (linted.length === 0)

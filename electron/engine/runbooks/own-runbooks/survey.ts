@@ -19,7 +19,6 @@ import { entryOf, runbookPaths, type LibraryEntry } from '../format/library.ts';
 import { NOT_SIGNED } from '../format/manifest.ts';
 import type { RecordedFile } from './added-state.ts';
 import { findNamedFiles } from './named-files.ts';
-import type { PlatformSteps } from '../system-file/platforms/platform-steps.ts';
 
 const MAX_FILES = 5_000;
 const MAX_DEPTH = 16;
@@ -51,8 +50,8 @@ export function idsOf({ id, parts = [] }: LibraryEntry): string[] {
   return id === null ? [] : [id, ...parts.map(({ front }) => front.id)];
 }
 
-export function readEntries(platforms: PlatformSteps, { folder, file }: RunbookPlace): LibraryEntry[] {
-  const read = (name: string): LibraryEntry => entryOf(platforms, join(folder, name), NOT_SIGNED);
+export function readEntries({ folder, file }: RunbookPlace): LibraryEntry[] {
+  const read = (name: string): LibraryEntry => entryOf(join(folder, name), NOT_SIGNED);
   if (file === null) return runbookPaths(folder).map(read);
   const entries = [read(file)];
   // The list grows during iteration. Called runbooks are resolved the same way as in the linter.

@@ -21,7 +21,6 @@ import { compileStep } from './compile.ts';
 import { NoHealthCheckTarget, DEFAULT_HEALTH_CHECK_TIMEOUT, healthCheckPoll, WHAT_TO_ADD } from './health-check.ts';
 import { listSkipped, selectChecks } from './select-checks.ts';
 import { authOf } from './health-check-token.ts';
-import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, running on this laptop without network access';
@@ -33,7 +32,6 @@ const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|
 
 interface RehearsalContext {
   resolver: ResolvedTargets;
-  platforms: PlatformSteps;
   system: System;
   before: readonly Step[];
 }
@@ -123,11 +121,8 @@ function findTemplate(before: readonly Step[], when: string | undefined): Step |
  * The step's other assertions run on their own targets.
  * @throws NoSandbox
  */
-function placedVerify(
-  { id, on, verify }: WrittenStepOf<'check'>,
-  { resolver, platforms }: RehearsalContext,
-): StepBlock['verify'] {
-  return verify && compileStep({ id, kind: 'wait', on, verify }, resolver, platforms).verify;
+function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, { resolver }: RehearsalContext): StepBlock['verify'] {
+  return verify && compileStep({ id, kind: 'wait', on, verify }, resolver).verify;
 }
 
 function commonFields(step: object): Record<string, unknown> {
@@ -136,7 +131,7 @@ function commonFields(step: object): Record<string, unknown> {
   );
 }
 
-function compileApplicationStep(fields: object, does: string, { resolver, platforms }: RehearsalContext): StepBlock {
-  const block = compileStep(WrittenStep.parse(fields), resolver, platforms);
+function compileApplicationStep(fields: object, does: string, { resolver }: RehearsalContext): StepBlock {
+  const block = compileStep(WrittenStep.parse(fields), resolver);
   return { ...block, at: { name: 'application', title: TITLE, does, confined: true } };
 }

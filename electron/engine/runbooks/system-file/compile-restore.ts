@@ -1,7 +1,6 @@
 /**
  * Compiles a `restore` step. The backup is read, loaded next to the existing data and counted before it is swapped in.
  */
-import { unsealActions } from './rebuild/database-actions.ts';
 import { STAGE_FACTS, type StageRequest } from '../../../contract/stage-request.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import type { Backup, Target } from '../../../contract/system.ts';
@@ -21,8 +20,9 @@ import { planLoad } from '../../databases/plan-load.ts';
 import { modelOf } from './platforms/models.ts';
 import { usualPathOfVolume } from './rebuild/data-of-target.ts';
 import { secretsOfProbe } from '../format/probe-secrets.ts';
-import { GROUP_MAP, USER_MAP } from './rebuild/rebuild-target.ts';
-import type { PlatformSteps } from './platforms/platform-steps.ts';
+import { claimActions } from './cluster/claim-actions.ts';
+import { unsealActions } from './rebuild/database-targets.ts';
+import { GROUP_MAP, USER_MAP } from './rebuild/rebuild-values.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -31,7 +31,6 @@ const FOLDER_INPUT = { data: "a tar archive of the folder's contents", others: [
 export function compileRestore(
   step: Restore,
   placer: StepPlacer,
-  platforms: PlatformSteps,
 ): Pick<Restore, 'needs_alive'> & { actions: StepAction[] } {
   const backup = findBackup(step, placer.resolver);
   const place = placer.place();
@@ -94,7 +93,7 @@ export function compileRestore(
   return {
     actions: [
       stageAction(stage, loadTarget),
-      ...loadActions(stage, loadTarget, placer, platforms),
+      ...(claimActions(stage, loadTarget, placer) ?? planLoad(loadTarget)),
       ...unsealingAfter(step, placer),
     ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
@@ -104,19 +103,6 @@ export function compileRestore(
 /** A rebuild has a stage for this, after all data is back. */
 const unsealingAfter = (step: Restore, placer: StepPlacer): StepAction[] =>
   step.new_host === true ? [] : unsealActions(placer, placer.place());
-
-function loadActions(
-  stage: StageRequest,
-  target: LoadTarget,
-  placer: StepPlacer,
-  platforms: PlatformSteps,
-): StepAction[] {
-  for (const platform of Object.values(platforms)) {
-    const actions = platform.load?.(stage, target, placer) ?? null;
-    if (actions !== null) return actions;
-  }
-  return planLoad(target);
-}
 
 function restoreKindOf({ name, definition }: ResolvedTarget): RestoreKind {
   const kind = RestoreKind.safeParse(kindOf(definition).replace('volume', 'folder')).data;

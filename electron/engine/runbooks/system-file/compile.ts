@@ -10,7 +10,6 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { kindOf } from './targets/behaviour-of.ts';
 import { TargetError } from './targets/target-behaviour.ts';
 import { compileRebuild, REBUILD_BUDGETS, requireSnapshots } from './rebuild/compile-rebuild.ts';
-import { listDatabases } from './rebuild/database-actions.ts';
 import { compileRestore } from './compile-restore.ts';
 import { describePlace, machineOf, type ResolvedTargets } from './resolved-targets.ts';
 import { probeOfRestoredData } from './snapshot-checks.ts';
@@ -21,7 +20,7 @@ import { asWaitStep, checkActions, isHealthCheckStep, runsOnce, selectAskedCheck
 import { scriptModes } from './rebuild/script-steps.ts';
 import { ownerOfTarget } from './cluster/database-owners.ts';
 import { nameFromId } from '../../../contract/wording.ts';
-import type { PlatformSteps } from './platforms/platform-steps.ts';
+import { listDatabases } from './rebuild/database-targets.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -34,7 +33,7 @@ const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = {
 };
 
 /** @throws TargetError, or NoSandbox in a rehearsal. */
-export function compileStep(written: WrittenStep, resolver: ResolvedTargets, platforms: PlatformSteps): StepBlock {
+export function compileStep(written: WrittenStep, resolver: ResolvedTargets): StepBlock {
   if (isHealthCheckStep(written, resolver.system)) return compileHealthChecks(written, resolver);
   if (written.kind === 'check' && written.checks !== undefined)
     throw new TargetError(
@@ -42,7 +41,7 @@ export function compileStep(written: WrittenStep, resolver: ResolvedTargets, pla
       `Set check: ${HEALTH_CHECK}, and list the checks in the system file.`,
       ['checks'],
     );
-  return compileWith(written, resolver, (step, placer) => compileWork(step, placer, platforms));
+  return compileWith(written, resolver, (step, placer) => compileWork(step, placer));
 }
 
 function compileHealthChecks(written: WrittenStepOf<'check'>, resolver: ResolvedTargets): StepBlock {
@@ -119,7 +118,7 @@ function commandIn({ run, pipe, modes }: Fields): unknown {
   return pipe === undefined && isRecord(modes) ? modes['rehearsal'] : { pipe };
 }
 
-function compileWork(step: WrittenStep, placer: StepPlacer, platforms: PlatformSteps): Fields {
+function compileWork(step: WrittenStep, placer: StepPlacer): Fields {
   switch (step.kind) {
     case 'run':
     case 'secret':
@@ -134,7 +133,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer, platforms: PlatformS
       const { system, isRehearsal } = placer.resolver;
       const owner = step.new_host === true && !isRehearsal ? ownerOfTarget(system, step.on) : undefined;
       if (owner !== undefined) return { ...written, ...options, ...leaveToOwner(step, owner) };
-      const { actions, needs_alive } = compileRestore(step, placer, platforms);
+      const { actions, needs_alive } = compileRestore(step, placer);
       return { kind: 'run', ...written, ...options, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'restore-rds':
@@ -151,7 +150,7 @@ function compileWork(step: WrittenStep, placer: StepPlacer, platforms: PlatformS
         do: undefined,
         url: undefined,
         ...scriptModes(placer.resolver.system, step.do),
-        ...withActions(step, compileRebuild(step.do, placer, platforms, step), placer),
+        ...withActions(step, compileRebuild(step.do, placer, step), placer),
       };
     case 'check': {
       const isBuiltIn = step.check === STORED_DATA_CHECK && placer.resolver.system?.stored_data !== undefined;
@@ -194,11 +193,15 @@ function withActions(
   return { ...rest, actions: withAssertions(actions, verify), undo, verify: undefined };
 }
 
-/** An action with a condition may be skipped, so it never gets the step's assertions. */
+/** Only an action that always runs a command of its own can evaluate the step's assertions. */
 function withAssertions(actions: StepAction[], assertions: readonly Assertion[]): StepAction[] {
-  const last = actions.findLast(({ only_if: condition }) => condition === undefined);
-  const later = last === actions.at(-1) ? [] : assertions.filter((assertion) => !needsStepOutput(assertion));
-  const attached = assertions.filter((assertion) => !later.includes(assertion));
+  const last = actions.findLast(
+    (action) => action.only_if === undefined && (action.work ?? action.rds ?? action.team_script) === undefined,
+  );
+  const isAttached = (assertion: Assertion): boolean =>
+    last !== undefined && (last === actions.at(-1) || needsStepOutput(assertion));
+  const later = assertions.filter((assertion) => !isAttached(assertion));
+  const attached = assertions.filter(isAttached);
   if (last !== undefined && attached.length > 0) last.verify = [...(last.verify ?? []), ...attached];
   return later.length === 0 ? actions : [...actions, { title: 'Verify the result', verify: later }];
 }

@@ -1,8 +1,9 @@
 /** Adds a stored token to the request of a health check. */
-import type { HealthCheck, HealthCheckAuth } from '../../../contract/application.ts';
+import type { HealthCheck } from '../../../contract/application.ts';
 import type { EnvValue } from '../../../contract/step.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { script } from '../../databases/core/load-target.ts';
+import type { HealthCheckAuth } from '../../../contract/health-check-auth.ts';
 
 const SEND_TOKEN = [scriptFile(new URL('./send-token.sh', import.meta.url))];
 

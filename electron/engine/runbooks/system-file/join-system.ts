@@ -22,27 +22,24 @@ import { digestProcedure } from './procedure-digest.ts';
 import { defaultsOf } from './health-check-address.ts';
 import { expectsContent, isHealthCheckStep, withOwnPage } from './health-check.ts';
 import { ownPathOf } from './rebuild/data-of-target.ts';
-import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 export class SystemJoiner {
   readonly #system: System | null;
-  readonly #platforms: PlatformSteps;
   readonly #findings: LintFinding[];
   readonly #live: ResolvedTargets;
   readonly #steps = new Map<StepBlock, { written: WrittenStep; locate: FieldLocator }>();
   readonly #checks: WrittenCheck[] = [];
 
   /** @param findings Receives compilation errors. */
-  constructor(system: System | null, platforms: PlatformSteps, findings: LintFinding[]) {
+  constructor(system: System | null, findings: LintFinding[]) {
     this.#system = system;
-    this.#platforms = platforms;
     this.#findings = findings;
     this.#live = new ResolvedTargets(system?.definition ?? null, 'live');
   }
 
   /** Returns null if the step is invalid. */
   step(written: WrittenStep, locate: FieldLocator): StepBlock | null {
-    const block = this.#trying(locate, () => compileStep(written, this.#live, this.#platforms));
+    const block = this.#trying(locate, () => compileStep(written, this.#live));
     if (block !== null) this.#steps.set(block, { written, locate });
     return block;
   }
@@ -149,7 +146,7 @@ export class SystemJoiner {
   #rehearse(step: Step, resolver: ResolvedTargets, before: readonly Step[]): void {
     const read = this.#steps.get(step.block);
     if (read === undefined) return;
-    const context = { resolver, platforms: this.#platforms, checks: this.#checks, before, system: this.#system };
+    const context = { resolver, checks: this.#checks, before, system: this.#system };
     this.#trying(read.locate, () => rehearseStep(step, read.written, context));
   }
 

@@ -20,6 +20,15 @@ export function rdsAction(rds: RdsRestore): StepAction {
   };
 }
 
+/** Returns what a rebuild restores. Each captures its new host, unless the parameter `addresses` has one. */
+export function listRdsRestores({ snapshot }: Pick<SystemFile, 'snapshot'>) {
+  return [...listRdsSources(snapshot)].map(([old, source], index) => ({
+    ...source,
+    host: `rds_host_${index + 1}`,
+    unless_moved: { host: old, addresses: '{{addresses}}' },
+  }));
+}
+
 function regionOf(resolver: ResolvedTargets, name: string): AwsRegion {
   const { definition } = resolver.place(name);
   if (typeof definition === 'object' && 'aws' in definition) return definition;

@@ -9,13 +9,11 @@ import { isHealthCheckStep, NoHealthCheckTarget } from './health-check.ts';
 import { compileApplicationCheck } from './application-steps.ts';
 import type { System } from './system.ts';
 import { valuesFilledInto } from '../../base/shell/template.ts';
-import type { PlatformSteps } from './platforms/platform-steps.ts';
 
 export const OF_CHECK_ALONE = /^(?:id|title|severity|expires|remedy|suspects|needs_alive|covers|target)$/u;
 
 interface RehearsalContext {
   resolver: ResolvedTargets;
-  platforms: PlatformSteps;
   checks: readonly WrittenCheck[];
   before: readonly Step[];
   system: System | null;
@@ -40,13 +38,13 @@ export const isLeftOut = ({ modes }: StepBlock): boolean =>
 function inSandbox(
   live: StepBlock,
   written: WrittenStep,
-  { resolver, platforms, checks, before, system }: RehearsalContext,
+  { resolver, checks, before, system }: RehearsalContext,
 ): StepBlock {
   try {
     const hasNothingToAsk = resolver.hosted === undefined && resolver.system?.rehearsal?.works === undefined;
     if (system !== null && isHealthCheckStep(written, resolver.system) && hasNothingToAsk)
-      return compileApplicationCheck(written, { resolver, platforms, system, before });
-    const block = compileStep(written, resolver, platforms);
+      return compileApplicationCheck(written, { resolver, system, before });
+    const block = compileStep(written, resolver);
     const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
     if (block.kind !== 'check' || check === undefined || !namesPlace(check)) return block;
     const fields = Object.entries(compileCheck(check, resolver)).filter(([field]) => !OF_CHECK_ALONE.test(field));

@@ -14,6 +14,7 @@ import { listOutsideDatabases } from './cluster/outside-databases.ts';
 import { databasePodName, inDatabasePod, sandboxClusterOf } from './cluster/sandbox-cluster.ts';
 import { modelOf } from './platforms/models.ts';
 import type { PlatformModel } from './platforms/platform-model.ts';
+import { TargetUse } from '../../../contract/engine-work.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -30,18 +31,16 @@ export class NoSandbox extends Error {
   }
 }
 
-type TargetUse = 'live' | 'rehearsal' | 'hosted' | 'check';
-
 export const sandboxName = (place: string): string => `place_${place.replaceAll('-', '_')}`;
 
 export class ResolvedTargets {
   readonly system: SystemFile | null;
+  readonly use: TargetUse;
   readonly isRehearsal: boolean;
   /** The target that a throwaway host or namespace replaces in this rehearsal, if any. */
   readonly hosted: string | undefined;
   /** Sandbox resources required by the temporary targets resolved so far. */
   readonly scratch: Record<string, SandboxSpec> = {};
-  readonly #use: TargetUse;
   readonly #isPinned: boolean;
   readonly #sandbox: PlatformModel['sandbox'] | undefined;
 
@@ -53,7 +52,7 @@ export class ResolvedTargets {
     const isPossible =
       system !== null && (this.#sandbox !== 'namespace' || typeof sandboxClusterOf(system) !== 'string');
     this.hosted = use === 'hosted' && isPossible ? system.snapshot?.on : undefined;
-    this.#use = use;
+    this.use = use;
     this.#isPinned = isPinned;
   }
 
@@ -192,7 +191,7 @@ export class ResolvedTargets {
 
   /** Returns the clusters to pin in this mode. */
   pins(): PinnedTarget[] {
-    const unpinned = new ResolvedTargets(this.system, this.#use, false);
+    const unpinned = new ResolvedTargets(this.system, this.use, false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
     return names.flatMap((name) => {
       const definition =

@@ -1,8 +1,8 @@
 /** The health check of a system: a page, a query or a command. */
-import { DEFAULT_TOKEN_HEADER } from '../../../../electron/contract/application.ts';
 import { CheckKind, type CheckSettings } from '../../../../electron/contract/check-settings.ts';
 import { PassphraseField, SelectField, TextField, type usePassphrase } from '../../components/Fields.tsx';
 import { SETTINGS } from './texts.ts';
+import { DEFAULT_TOKEN_HEADER } from '../../../../electron/contract/health-check-auth.ts';
 
 export type TokenField = ReturnType<typeof usePassphrase>['field'];
 type Auth = CheckSettings['auth'];

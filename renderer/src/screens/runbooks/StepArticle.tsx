@@ -139,7 +139,7 @@ function Action({ action }: { action: StepAction }) {
   return (
     <section className="step-action">
       <h4>{title}</h4>
-      <CommandText commands={pipe ?? (run === undefined ? [] : [run])} />
+      {action.work === undefined && <CommandText commands={pipe ?? (run === undefined ? [] : [run])} />}
       {rows.length > 0 && <Pairs rows={rows.map(([label, text]) => [label, withoutQuotingMarks(text)])} />}
     </section>
   );

@@ -8,7 +8,7 @@ import {
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { lanterns } from '../../../support/lanterns.ts';
 import { block } from '../../runbooks/format/compose.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 function runbook(body: string, front = ''): Runbook {
   const checks =

@@ -203,6 +203,14 @@ describe.runIf(CAN_RUN_SSHD).each(TOOLS)('a command on a host with %s', { timeou
     expect(pidsWithEnv(mark)).toEqual([]);
   });
 
+  it('ends the daemon that a health check has left, and keeps its exit status', async () => {
+    const check = ['sh', '-c', 'export LEFT_BY=check; sleep 7004 & setsid sleep 7004 & echo ok; exit 3'];
+    const outcome = await run(check, { endsLeftovers: true, timeoutMs: 30_000 });
+    expect([outcome.how, outcome.stages[0]?.exitCode, outcome.stdout.text]).toEqual(['exited', 3, 'ok\n']);
+    expect(pidsWithEnv('LEFT_BY=check')).toEqual([]);
+    expect(await run(['true'])).toMatchObject({ ok: true });
+  });
+
   it('kills a program that ignores the timeout signal', async () => {
     const mark = `STUBBORN=${lab.folder}`;
     const outcome = await run(['env', mark, 'sh', '-c', 'trap "" TERM; touch ~/deaf; sleep 600'], { timeoutMs: 3000 });

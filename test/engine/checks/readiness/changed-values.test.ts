@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { findChangedValues } from '../../../../electron/engine/checks/readiness/changed-values.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const PARAMS = `params:
   drive: { type: string, default: /media/drive }

@@ -12,7 +12,7 @@ import {
   type PowerCuts,
 } from '../../../support/record/power-cuts.ts';
 import { diskFolder } from '../../../support/record/disk-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 /** Number of acknowledgements after which each stage is complete. */
 const SAVED = 1;

@@ -11,7 +11,7 @@ import { commandLinesOf } from '../../../../electron/engine/runbooks/format/comm
 import { valueTypes } from '../../../../electron/engine/runbooks/format/expression.ts';
 import { callEngine } from '../../../support/call-engine.ts';
 import { commandFolder } from '../../../support/command-folder.ts';
-import { findRunbook } from '../../../support/load-runbook.ts';
+import { findRunbook } from '../../../../electron/engine/runbooks/format/library.ts';
 
 const { node, launcher, runbooks } = findInstallation();
 

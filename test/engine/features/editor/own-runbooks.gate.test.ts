@@ -12,7 +12,7 @@ import { ancestorsOf } from '../../../../electron/engine/runbooks/format/rules/o
 import { commandFolder } from '../../../support/command-folder.ts';
 import { newDraft, openSaved, planIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 function laptop() {
   const cli = commandFolder();

@@ -8,7 +8,7 @@ import * as edits from '../../../../electron/contract/editor/edits.ts';
 import { toPassage } from '../../../../electron/contract/editor/passages.ts';
 import { ROOT } from '../../../../scripts/places.mjs';
 import { newDraft, openSaved, planIn, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const HEAD = '| Action | Owner | Time |\n| - | - | - |';
 /** Each `W` becomes a word that occurs nowhere else. */

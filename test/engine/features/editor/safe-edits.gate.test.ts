@@ -7,8 +7,8 @@ import type { StepItem } from '../../../../electron/contract/editor/draft.ts';
 import * as edits from '../../../../electron/contract/editor/edits.ts';
 import { reviewPlan } from '../../../../electron/engine/features/editor/save-draft.ts';
 import { openSaved, planIn, temporaryFolder } from '../../../support/drafts.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
 import { runbookText } from '../../../support/system-folder.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const OPTIONS = {
   purge: { label: 'Start afresh' },

@@ -5,7 +5,7 @@ import type { Draft, Item } from '../../../../electron/contract/editor/draft.ts'
 import { addStep, changeStep, isStep, moveStep, removeItem } from '../../../../electron/contract/editor/edits.ts';
 import { toPassage } from '../../../../electron/contract/editor/passages.ts';
 import { newDraft, openSaved, planIn, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const parse = (path: string) => parseRunbook(readFileSync(path), path).runbook;
 const blocksOf = (path: string) =>

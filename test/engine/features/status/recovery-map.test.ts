@@ -20,7 +20,7 @@ import { findLoops } from '../../../../electron/engine/features/status/map/loops
 import { type CommandFolder, commandFolder } from '../../../support/command-folder.ts';
 import { addSmallSystem } from '../../../support/small-systems.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const Status = z.object({ map: RecoveryMap, findings: z.array(Finding) });
 

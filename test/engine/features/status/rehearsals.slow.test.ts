@@ -20,7 +20,7 @@ import { sampleKubernetesReading } from '../../../support/kubernetes-snapshots.t
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { estimateRecovery } from '../../../../electron/engine/recovery/run/rules/estimate-recovery.ts';
 import { expectDurations, findRehearsedTimes } from '../../../../electron/engine/recovery/run/rules/rehearsed-times.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 useCheapScryptStandIn();
 

@@ -9,7 +9,7 @@ import { findSinglePoints } from '../../../../electron/engine/features/status/si
 import { runbookText, systemText } from '../../../support/system-folder.ts';
 import { toSinglePoints } from '../../../../electron/contract/single-points.ts';
 import { describeFinding, type Finding } from '../../../../electron/contract/findings.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'single-points-')));
 afterAll(() => rmSync(root, { recursive: true }));

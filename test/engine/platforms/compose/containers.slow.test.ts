@@ -5,21 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { shellCommand } from '../../../../electron/contract/quoting.ts';
-import { SystemFile } from '../../../../electron/contract/system.ts';
 import { fillArgs } from '../../../../electron/engine/databases/load-commands.ts';
-import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { COMPOSE_PLATFORM } from '../../../../electron/engine/platforms/compose/platform.ts';
 import type { ComposeSettings } from '../../../../electron/engine/platforms/compose/read/assemble.ts';
-import { COMPOSE } from '../../../../electron/engine/platforms/compose/rebuild/tasks.ts';
 import { discover } from '../../../../electron/engine/platforms/discover.ts';
 import { selectCandidate } from '../../../../electron/engine/platforms/select-candidate.ts';
-import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
-import type { TaskContext } from '../../../../electron/engine/rebuild/task.ts';
-import { composeTarget } from '../../../../electron/engine/platforms/compose/steps/compose-target.ts';
-import { ResolvedTargets } from '../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
-import { StepPlacer } from '../../../../electron/engine/runbooks/system-file/step-placer.ts';
 import { switchCommand } from '../../../../electron/engine/runbooks/system-file/targets/compose.ts';
 import type { Reading } from '../../../../electron/engine/snapshots/store/source.ts';
+import { Host as RebuildHost } from '../../../../electron/engine/rebuild/host.ts';
 import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
 import type { Host } from '../../../support/hosts/host.ts';
@@ -28,6 +21,8 @@ import { storeSnapshot } from '../../../support/snapshots.ts';
 import { sourceFolder } from '../../../support/source-folder.ts';
 import { sampleShop } from '../../rebuild/sample-shop.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
+import { COMPOSE } from '../../../../electron/engine/platforms/compose/rebuild/rebuild-project.ts';
+import { sampleRebuildContext } from '../../../support/rebuild-context.ts';
 
 const { signal } = new AbortController();
 const home = mkdtempSync(join(tmpdir(), 'containers-'));
@@ -74,52 +69,22 @@ async function readWithKey(settings: ComposeSettings): Promise<Reading> {
 
 /** Runs the steps `install` and `start`, and returns the commands that release what is paused. */
 async function rebuild(settings: ComposeSettings, reading: Reading): Promise<string[]> {
-  const system = SystemFile.parse({
-    blackstart: 1,
-    system: 'shop',
-    title: 'Shop',
-    places: places(),
-    snapshot: settings,
-  });
-  const resolver = new ResolvedTargets(system, 'live');
-  const placer = new StepPlacer(resolver, 'server', false);
-  const target = composeTarget(
-    { system, placer, host: placer.place(), databases: [], there: (argv) => [...argv] },
-    'docker',
-  );
   const snapshot = { ...sample, ...reading.deployment };
-  const values: Record<string, string> = {};
-  const contextOf = (argv: readonly string[], args: Record<string, string> = {}): TaskContext => ({
-    system,
+  const context = sampleRebuildContext({
     settings,
-    values,
-    signal,
-    args: Object.fromEntries(Object.entries(args).map(([name, text]) => [name, fillArgs([text], values).join()])),
-    defaults: {},
-    isLive: true,
-    hosts: null,
-    records: null,
-    env: {},
+    system: { system: 'shop', places: places() },
     store: new SnapshotStore(home),
-    runDir: home,
-    clock: systemClock(),
-    print: () => undefined,
     snapshot: () => snapshot,
     open: async () => reading,
-    findRestorePoint: async () => null,
-    async run(given) {
+    host: new RebuildHost(async ({ argv, input: given }) => {
       const input = given !== undefined && 'bytes' in given ? Buffer.from(given.bytes) : '';
-      const stdout = await host.run(shellCommand(fillArgs(argv, values)), { input });
-      return { ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' };
-    },
+      const stdout = await host.run(shellCommand(argv), { input });
+      return { ok: true, isStarted: true, stdout, stderr: '', error: '' };
+    }),
   });
-  for (const { task, run = [] } of [...target.describe(), ...target.install(), ...target.start()]) {
-    if (task === undefined) await contextOf(run).run();
-    const { problem, captures } = task === undefined ? {} : await runTask(task.name, contextOf(run, task.args));
-    expect(problem).toBeUndefined();
-    Object.assign(values, captures);
-  }
-  return COMPOSE.paused(contextOf([])).map(({ release }) => release);
+  await COMPOSE.install(context);
+  await COMPOSE.start(context);
+  return COMPOSE.paused(context).map(({ release }) => release);
 }
 
 describe('containers on a host', { timeout: 240_000 }, () => {

@@ -37,7 +37,7 @@ describe('the jobs of a host', { timeout: FIRST_START_MS }, () => {
   }
   const release = (job: string): Promise<string> => host.run(`sh ${releaseScriptOf(job)}`);
   const packages = (...args: Parameters<typeof packageScript>): Promise<string> =>
-    host.run('sh -s', { input: packageScript(...args).bytes });
+    host.run('sh -s', { input: packageScript(...args) });
 
   beforeAll(async () => {
     lab = await startHostLab();

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { HostJob } from '../../../../electron/contract/host-jobs.ts';
 import { jobsNaming } from '../../../../electron/engine/platforms/jobs/named-systems.ts';
-import { findSharedPaths } from '../../../../electron/engine/platforms/jobs/rebuild/tasks.ts';
 import { SnapshotCatalog } from '../../../../electron/engine/snapshots/store/catalog.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 import { type SampleReading, storeSnapshot } from '../../../support/snapshots.ts';
 import { sampleShop } from '../../rebuild/sample-shop.ts';
+import { findSharedPaths } from '../../../../electron/engine/platforms/jobs/rebuild/rebuild-jobs.ts';
 
 useCheapScryptStandIn();
 

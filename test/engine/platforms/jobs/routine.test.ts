@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isRoutine } from '../../../../electron/engine/platforms/jobs/rebuild/tasks.ts';
+import { isRoutine } from '../../../../electron/engine/platforms/jobs/rebuild/rebuild-jobs.ts';
 
 it.each([
   [[{ name: '/usr/bin/mail', package: 'mailutils' }], true],

@@ -18,7 +18,6 @@ import {
 } from '../../../../electron/engine/platforms/kubernetes/read/ownership.ts';
 import { judgeApis } from '../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
 import { phaseOf } from '../../../../electron/engine/platforms/kubernetes/rebuild/phases.ts';
-import { findUnconfinable } from '../../../../electron/engine/platforms/kubernetes/steps/controllers.ts';
 import { providersAmong } from '../../../../electron/engine/snapshots/links/cluster-providers.ts';
 import { compareSnapshots, supersedes } from '../../../../electron/engine/snapshots/store/changes.ts';
 import { describeReading } from '../../../../electron/engine/snapshots/store/describe-reading.ts';
@@ -38,10 +37,11 @@ import {
   OUTSIDE,
   WEBHOOK,
 } from './sample-operator.ts';
-import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
 import { rebuildOf } from './rebuild/stand-in-cluster.ts';
-import type { TaskContext } from '../../../../electron/engine/rebuild/task.ts';
 import { listChanges } from '../../../../electron/engine/platforms/kubernetes/measure/measuring.ts';
+import { findUnconfinable } from '../../../../electron/engine/platforms/kubernetes/controllers.ts';
+import { expose, applyConfig } from '../../../../electron/engine/platforms/kubernetes/rebuild/apply-objects.ts';
+import { standInHost } from '../../../support/rebuild-context.ts';
 
 useCheapScryptStandIn();
 
@@ -202,7 +202,7 @@ it('requires the RuntimeClass of a workload', async () => {
 it('reports a replaced storage class once, also if the claim template names none', () => {
   const rows = listChanges({
     snapshot: () => sample,
-    args: { context: 'dr', namespace: 'shop' },
+    kube: { context: 'dr', namespace: 'shop' },
     values: { storage_class_map: 'fast=disk,none=disk' },
   });
   expect(rows).toMatchObject([{ item: 'Storage class', production: 'fast', found: 'disk' }]);
@@ -235,22 +235,21 @@ it('reports a changed or lost object, but not one that an earlier release could 
 });
 
 it('enforces only the webhook that it has created, with the CA that its controller has injected', async () => {
-  const { context, answerWith, state } = await rebuildOf();
-  const policiesOf = async (task: string, ...existing: object[]): Promise<string[]> => {
+  const { context, answerWith } = await rebuildOf();
+  const policiesOf = async (applyPhase: typeof expose, ...existing: object[]): Promise<string[]> => {
     answerWith(existing);
     const applied: string[] = [];
-    const run: TaskContext['run'] = async (input) => {
-      const result = await context.run(input);
-      applied.push(...(state.applied.match(/(?<="(?:failurePolicy|caBundle)":")\w+/gu) ?? []));
-      return result;
-    };
+    const host = standInHost((input) => {
+      applied.push(...(input.match(/(?<="(?:failurePolicy|caBundle)":")\w+/gu) ?? []));
+      return '';
+    });
     const snapshot = { ...sample, runtime: operator.runtime };
-    await runTask(task, { ...context, run, snapshot: () => snapshot, open: async () => operator.reading });
+    await applyPhase({ ...context, host, snapshot: () => snapshot, open: async () => operator.reading });
     return applied;
   };
   const webhooks = [{ name: 'deployments.gears.example', clientConfig: { caBundle: 'new' } }];
   const created = { ...WEBHOOK, webhooks, metadata: { name: 'gears', labels: { 'blackstart/unenforced': 'shop' } } };
-  expect(await policiesOf('cluster-config')).toEqual(['Ignore']);
-  expect(await policiesOf('cluster-expose', created)).toEqual(['new', 'Fail']);
-  for (const task of ['cluster-config', 'cluster-expose']) expect(await policiesOf(task, WEBHOOK)).toEqual([]);
+  expect(await policiesOf(applyConfig)).toEqual(['Ignore']);
+  expect(await policiesOf(expose, created)).toEqual(['new', 'Fail']);
+  for (const applyPhase of [applyConfig, expose]) expect(await policiesOf(applyPhase, WEBHOOK)).toEqual([]);
 });

@@ -19,7 +19,7 @@ import { listDatabaseNotes } from '../../../../electron/engine/snapshots/links/o
 import { rebuildFiles } from '../../../support/rebuild-files.ts';
 import { sampleImage, sampleReading, sampleWorkload } from '../../../support/snapshots.ts';
 import { liveDeployment, readCaptured, variables } from './read/captured-namespace.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const ADDRESS = '192.0.2.10';
 const OWNERS = { shop: 'db' };
@@ -105,7 +105,10 @@ describe('the runbooks of the namespace', () => {
   const restoresOf = ({ steps }: Runbook) => steps.filter(({ block }) => stageRequestOf(block) !== undefined);
   const stepsOnHost = ({ steps }: Runbook): string[] =>
     steps.flatMap(({ id, block }) => {
-      const commands = [actionsOf(block).map(({ run }) => run), block.kind === 'check' ? block.check : []];
+      const commands = [
+        actionsOf(block).map(({ run, work }) => [run, work?.samples]),
+        block.kind === 'check' ? block.check : [],
+      ];
       return JSON.stringify(commands).includes('root@') ? id : [];
     });
 

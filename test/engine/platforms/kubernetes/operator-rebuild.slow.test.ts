@@ -5,13 +5,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeFinding } from '../../../../electron/contract/rebuild.ts';
 import type { Snapshot } from '../../../../electron/contract/snapshot.ts';
-import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { ProductionCluster } from '../../../../electron/engine/platforms/kubernetes/read/kubectl.ts';
 import { listNamespace } from '../../../../electron/engine/platforms/kubernetes/read/list-namespace.ts';
 import { manifestOfRole } from '../../../../electron/engine/platforms/kubernetes/read/read-only-role.ts';
-import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/tasks.ts';
-import { runTask } from '../../../../electron/engine/platforms/tasks.ts';
-import { APPLY } from '../../../../electron/engine/platforms/kubernetes/steps/cluster-access.ts';
 import { SnapshotStore } from '../../../../electron/engine/snapshots/store/store.ts';
 import { FIRST_START_MS, type HostLab, startHostLab } from '../../../support/hosts/host-lab.ts';
 import { type Cluster, startCluster } from '../../../support/hosts/kubernetes/cluster.ts';
@@ -30,8 +26,16 @@ import {
   OUTSIDE,
   WEBHOOK,
 } from './sample-operator.ts';
-import type { ClusterContext } from '../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
-import { parseTaskArgs } from '../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
+import { KUBERNETES } from '../../../../electron/engine/platforms/kubernetes/rebuild/rebuild-namespace.ts';
+import type { RebuildContext } from '../../../../electron/engine/rebuild/context.ts';
+import { sampleRebuildContext, standInHost } from '../../../support/rebuild-context.ts';
+import {
+  applySystemRoles,
+  applyConfig,
+  applyStopped,
+  startWorkloads,
+  expose,
+} from '../../../../electron/engine/platforms/kubernetes/rebuild/apply-objects.ts';
 
 useCheapScryptStandIn();
 
@@ -95,32 +99,18 @@ async function expectRebuilt(): Promise<void> {
   expect(await get('priorityclass/urgent', '{.value}')).toBe('7');
 }
 
-function contextOf(namespace = 'works'): ClusterContext {
+function contextOf(): RebuildContext {
   const store = new SnapshotStore(dataDir());
-  return {
-    args: { context: 'prod', namespace: 'works' },
-    values: {},
-    defaults: {},
-    isLive: true,
-    hosts: null,
-    records: null,
+  return sampleRebuildContext({
+    kube: { context: 'prod', namespace: 'works' },
     store,
     settings,
-    signal,
-    system: { system: 'shop' },
-    runDir: lab.folder,
     env: cluster.env,
-    clock: systemClock(),
-    print: () => undefined,
-    findRestorePoint: async () => null,
     snapshot: () => snapshot,
     open: () => store.open(snapshot, SAMPLE_KEY),
-    async run(given) {
-      const input = given !== undefined && 'bytes' in given ? Buffer.from(given.bytes).toString() : '';
-      const stdout = await cluster.kubectl([...APPLY.slice(1), `--namespace=${namespace}`], { input });
-      return { ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' };
-    },
-  };
+    // The last option wins.
+    host: standInHost((input, argv) => cluster.kubectl(['--namespace=works', ...argv.slice(1)], { input })),
+  });
 }
 
 beforeAll(async () => {
@@ -159,18 +149,16 @@ it(
 it('creates only what the cluster lacks, and holds back the monitor until its CRD exists', SLOW, async () => {
   await emptyCluster();
   const context = contextOf();
-  const args = parseTaskArgs('check-target', context.args);
-  const request = { ...context, args, snapshot, now: 0, restorePoint: null, wasEmpty: false, isQuick: true };
+  const request = { ...context, snapshot, now: 0, restorePoint: null, wasEmpty: false, isQuick: true };
   const files = context.open().then((opened) => opened.files);
   const { findings } = await KUBERNETES.inspect({ ...request, askServer: async () => null }, files);
   expect(
     findings.filter(({ about, outcome }) => about !== 'registry' && outcome !== 'pass').map(describeFinding),
   ).toEqual([expect.stringContaining('servicemonitor.monitoring.coreos.com/manager will be held back')]);
-  expect(await runTask('cluster-system-roles', contextOf('kube-system'))).toEqual({});
-  for (const name of ['config', 'config', 'stopped', 'start'])
-    expect((await runTask(`cluster-${name}`, context)).problem).toBeUndefined();
+  for (const applyPhase of [applySystemRoles, applyConfig, applyConfig, applyStopped, startWorkloads])
+    await applyPhase(context);
   expect(await webhookState()).toContain('Ignore');
-  expect(await runTask('cluster-expose', context)).toEqual({});
+  await expose(context);
   await expectRebuilt();
   expect(await get('ingressclass/gears', '{.metadata.annotations}')).toBe('');
   // The team's next deployment must not conflict with the rebuild.

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { DatabaseServer } from '../../../../electron/contract/snapshot.ts';
-import { withDatabaseSettings } from '../../../../electron/engine/platforms/systemd/rebuild/tasks.ts';
 import { pausedUnits, releasedUnits, type Unit } from '../../../../electron/engine/platforms/systemd/rebuild/units.ts';
 import type { ConfigFile } from '../../../../electron/engine/snapshots/store/source.ts';
+import { withDatabaseSettings } from '../../../../electron/engine/platforms/systemd/rebuild/rebuild-services.ts';
 
 const unit = (name: string, role: Unit['role'], triggers: string[] = []): Unit => ({
   name,

@@ -10,8 +10,9 @@ import type { LiveRun } from '../../../../electron/engine/recovery/run/manager/l
 import { readRunFacts } from '../../../../electron/engine/reports/run-report/run-facts.ts';
 import { finish, openLab, step, type LabOptions, type RunLab } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
-import { loadRunbook, lintPaths } from '../../../support/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 
 useCheapScryptStandIn();
 

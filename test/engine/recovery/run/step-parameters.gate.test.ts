@@ -6,7 +6,7 @@ import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { listPendingInputs } from '../../../../electron/engine/recovery/run/manager/pending-inputs.ts';
 import { finish, openLab, type RunLab, step } from '../../../support/run-lab.ts';
 import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
-import { lintPaths } from '../../../support/load-runbook.ts';
+import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 
 useCheapScryptStandIn();
 

@@ -1,6 +1,5 @@
 /** Builds minimal runbooks so that a test only has to specify what it cares about. */
-import type { ParsedRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { type ParsedRunbook, parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const FRONT = `blackstart: 1
 id: sample

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
+import { lintDraft, lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { block, compose, parse, rulesOf, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
-import { parseRunbook, lintPaths } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 /** Asserts that a step with this YAML is rejected and produces no runbook, and returns the rules that failed. */
 function refusal(yaml: string): string[] {

@@ -6,9 +6,8 @@ import { listDraftFaults } from '../../../../electron/engine/runbooks/format/dra
 import { isExampleValue } from '../../../../electron/engine/runbooks/format/drafts/example-values.ts';
 import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
 import { lintRunbook } from '../../../../electron/engine/runbooks/format/lint.ts';
-import { PLATFORM_STEPS } from '../../../../electron/engine/platforms/steps.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const TENANT = { type: 'string', prompt: 'tenant', default: 'live', rehearsal: 'live-copy' };
 /** As earlier releases wrote it, without `imported`. */
@@ -229,7 +228,6 @@ it.each([
   const step = formatBlock('step', { id: 'work', kind: 'manual', confirm: 'Done' });
   const text = `---\n${formatYaml({ ...FRONT, scenario })}\n---\n### Work\n\n${step}\n`;
   const { findings } = lintRunbook(Buffer.from(text), '/mill/mill.runbook.md', {
-    platforms: PLATFORM_STEPS,
     at: new Date('2026-01-02'),
   });
   expect(findings.some(({ rule }) => rule === 'no-budget')).toBe(isAsked);

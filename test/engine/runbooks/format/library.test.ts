@@ -3,11 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseVerifier } from '../../../../electron/engine/base/signed-note/note.ts';
-import { entryError } from '../../../../electron/engine/runbooks/format/library.ts';
+import { entryError, listRunbooks, findRunbook } from '../../../../electron/engine/runbooks/format/library.ts';
 import { signRunbooks } from '../../../../electron/engine/runbooks/format/manifest.ts';
 import { compose, step } from './compose.ts';
 import { generateSigner } from '../../../support/generate-signer.ts';
-import { listRunbooks, findRunbook } from '../../../support/load-runbook.ts';
 
 const text = (id: string, body = step('a')): string => compose({ body }).replace('id: sample', `id: ${id}`);
 

@@ -3,10 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { LintReport } from '../../../../electron/contract/runbook.ts';
-import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
+import { lintDraft, lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { block, compose, parse, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
-import { lintPaths } from '../../../support/load-runbook.ts';
 
 const AT = new Date('2026-05-01T00:00:00Z');
 const folders: string[] = [];

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
-import { loadRunbook, parseRunbook } from '../../../support/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { block, compose, parse, rulesOf, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const FORMAT = new URL('../../../fixtures/runbooks/every-block.runbook.md', import.meta.url).pathname;
 

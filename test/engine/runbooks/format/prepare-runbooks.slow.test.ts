@@ -11,7 +11,6 @@ import { fromPrepared, unpackPrepared } from '../../../../electron/engine/runboo
 import { ensureBuilt } from '../../../../scripts/build.mjs';
 import { BUILD, ROOT } from '../../../../scripts/places.mjs';
 import { compose, step } from './compose.ts';
-import { PLATFORM_STEPS } from '../../../../electron/engine/platforms/steps.ts';
 
 const SHIPPED = join(ROOT, 'runbooks/first-drill/first-drill.runbook.md');
 
@@ -54,6 +53,6 @@ describe('runbooks parsed at build time', () => {
 
   it('do not include an invalid one', () => {
     writeFileSync(join(folder, 'broken.runbook.md'), compose({ body: step('a', 'run: [x, 1]') }));
-    expect(prepareRunbooks(PLATFORM_STEPS, folder).size).toBe(0);
+    expect(prepareRunbooks(folder).size).toBe(0);
   });
 });

@@ -8,9 +8,10 @@ import { ownPrograms } from '../../../../electron/contract/step.ts';
 import { fillTemplate } from '../../../../electron/engine/base/shell/template.ts';
 import { resolveParams } from '../../../../electron/engine/runbooks/format/params.ts';
 import { newDraft, openSaved, saveIn, stepOf, temporaryFolder } from '../../../support/drafts.ts';
-import { lintPaths, loadRunbook } from '../../../support/load-runbook.ts';
+import { loadRunbook } from '../../../support/load-runbook.ts';
 import { runbookText } from '../../../support/system-folder.ts';
 import { isStep } from '../../../../electron/contract/editor/edits.ts';
+import { lintPaths } from '../../../../electron/engine/runbooks/format/lint.ts';
 
 const VALUE = String.raw`it's "a" $HOME \n * value`;
 

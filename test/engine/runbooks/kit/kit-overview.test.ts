@@ -3,7 +3,7 @@ import type { CheckResult, ReadinessReport } from '../../../../electron/contract
 import type { Runbook, SignatureState } from '../../../../electron/contract/runbook.ts';
 import { buildKitOverview, type KitOverviewSources } from '../../../../electron/engine/runbooks/kit/kit-overview.ts';
 import { compose, step } from '../format/compose.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const NOW = Date.parse('2026-09-11T09:42:00Z');
 const SIGNED: SignatureState = { state: 'signed', signers: ['release'], version: 3 };

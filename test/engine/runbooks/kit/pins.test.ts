@@ -12,7 +12,7 @@ import { runTool } from '../../../../electron/engine/base/tool/run-tool.ts';
 import { setClock } from '../../../support/set-clock.ts';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { compose, step } from '../format/compose.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 let folder = '';
 let journal: Journal;

@@ -12,7 +12,6 @@ import {
 import { commandFolder } from '../../../support/command-folder.ts';
 import { openFolder } from '../../../support/till.ts';
 import { sampleShop, sampleShopFiles } from '../../rebuild/sample-shop.ts';
-import { PLATFORM_STEPS } from '../../../../electron/engine/platforms/steps.ts';
 
 it("signs a script that the system file names, but no file that is named like a word of Blackstart's commands", async () => {
   const cli = commandFolder();
@@ -23,7 +22,7 @@ it("signs a script that the system file names, but no file that is named like a 
   mkdirSync(join(cli.folder, 'cutover'));
   cli.write('cutover/notes.txt', '');
   const place = { folder: cli.folder, file: 'shop-rebuild.runbook.md' };
-  const { files } = surveyFiles(place, readEntries(PLATFORM_STEPS, place));
+  const { files } = surveyFiles(place, readEntries(place));
   expect(files.map(({ path }) => path)).toEqual(['probe', 'shop-rebuild.runbook.md', 'system.yaml']);
 
   // Earlier releases signed such a file.

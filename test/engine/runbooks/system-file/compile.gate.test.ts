@@ -4,10 +4,9 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { actionsOf, type StepBlock } from '../../../../electron/contract/step.ts';
 import { commandLinesOf } from '../../../../electron/engine/runbooks/format/commands.ts';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
-import type { ParsedRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
+import { type ParsedRunbook, parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 import { fillArgv } from '../../../../electron/engine/recovery/run/steps/programs.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
 
 const PLACES = {
   server: { ssh: 'root@shop.example.com', via: 'jump.example.com' },

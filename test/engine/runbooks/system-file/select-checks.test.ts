@@ -4,7 +4,7 @@ import { actionsOf } from '../../../../electron/contract/step.ts';
 import { listOwnCommands } from '../../../../electron/engine/runbooks/format/own-commands.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
 import { runbookText, systemText } from '../../../support/system-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const PAGE = { name: 'The shop opens', http: 'https://shop.example.com/' };
 const ORDERS = { name: 'Orders exist', http: 'https://shop.example.com/orders', contains: 'Teapot' };

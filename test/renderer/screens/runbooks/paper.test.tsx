@@ -4,7 +4,7 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { RunbookDocument } from '../../../../renderer/src/screens/runbooks/RunbookReader.tsx';
 import { summariseRunbook } from '../../../../renderer/src/screens/runbooks/summarise-runbook.ts';
 import { wikiRunbook, wikiStep } from '../../../support/command-folder.ts';
-import { parseRunbook } from '../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 function runbookOf(id: string, step: string): Runbook {
   const text = wikiRunbook(`## Work\n${wikiStep('work', step)}`, 'roles: { dba: { approves: true } }\n');

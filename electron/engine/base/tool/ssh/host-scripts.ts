@@ -33,6 +33,7 @@ export interface HostCommand extends CopiedSecrets {
   input: CommandInput;
   /** Parent of the command's state folder. */
   stateIn: string;
+  endsLeftovers: boolean;
 }
 
 const PROCESSES = scriptFile(new URL('./processes.sh', import.meta.url));
@@ -107,5 +108,6 @@ ${isFed ? 'mkfifo "$state/input" "$state/copy" || exit' : ''}
 rm ${file} || exit
 ${input.kind === 'terminal' ? "closed=; trap 'closed=1' HUP" : `echo ${id}; echo ${id} >&2`}
 ${runScript(command)}
+${command.endsLeftovers ? 'ended=$?; stop "$state"; exit $ended' : ''}
 `;
 }

@@ -25,7 +25,7 @@ look() {
       *" $pid "* | *" $2 "*) ;;
       *) [ "$4" = "$leader" ] || continue ;;
     esac
-    [ "$1" = Z ] || [ "$pid" = "$feeder" ] || found="$found $pid"
+    [ "$1" = Z ] || [ "$pid" = "$feeder" ] || [ "$pid" = $$ ] || found="$found $pid"
   done
   known="$known$found "
 }

@@ -15,7 +15,7 @@ export interface StageProblem {
   isAway?: boolean;
 }
 
-type Preparation = Pick<ToolRequest, 'exclusive' | 'alsoExclusive' | 'owner'> & {
+type Preparation = Pick<ToolRequest, 'exclusive' | 'alsoExclusive' | 'owner' | 'endsLeftovers'> & {
   input: HostCommand['input'];
   signal: AbortSignal;
 };
@@ -43,7 +43,7 @@ export class RemoteStage {
   static async prepare(
     stage: SshStage,
     connection: Connection,
-    { input, exclusive, alsoExclusive = [], owner, signal }: Preparation,
+    { input, exclusive, alsoExclusive = [], owner, endsLeftovers = false, signal }: Preparation,
   ): Promise<RemoteStage | StageProblem> {
     const ofOwner = digestOf(owner?.name ?? randomId(), 8);
     const id = owner?.isTransfer === true ? `${ofOwner}${randomId().slice(ofOwner.length)}` : randomId();
@@ -63,6 +63,7 @@ export class RemoteStage {
       otherKeys,
       input,
       stateIn,
+      endsLeftovers,
       ...withCopiedSecrets(stage.line, `${secretsIn}/blackstart-${id}`, (path) => printBytes(readFileSync(path))),
     };
     // The first upload stops nothing. On a stale connection it may arrive late, when the transfer has started again.

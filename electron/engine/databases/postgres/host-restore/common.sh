@@ -65,21 +65,23 @@ require_no_archiving() {
   [ "$mode" = off ] || unable 'its server archives WAL. Set archive_mode to off and restart it'
 }
 
-# Starts a server on the restored files, with the target's configuration and these options. It has no network, runs no
-# jobs and no subscriptions, and never reaches an archive. Returns 1 if it exits before it accepts connections.
+# Starts a server on the restored files, with the target's configuration. It has no network, runs no jobs and no
+# subscriptions, and never reaches an archive. Returns 1 if it exits before it accepts connections.
+# Arguments: optionally, a command that becomes the server.
 start_server() {
   echo 'local all postgres trust' > "$state/hba.conf"
   : > "$state/ident.conf"
   rm -f "$new/postmaster.pid"
+  set -- "$@" "$bin/postgres" -D "$new"
   [ "$major" -ge 15 ] || set -- "$@" -c stats_temp_directory=pg_stat_tmp
-  BLACKSTART_WORK=$work: "$bin/postgres" -D "$new" \
+  BLACKSTART_WORK=$work: "$@" \
     -c config_file="$config" -c data_directory="$new" -c external_pid_file="$state/pid" \
     -c hba_file="$state/hba.conf" -c ident_file="$state/ident.conf" -c ssl=off -c huge_pages=off \
     -c listen_addresses= -c unix_socket_directories="$state" -c port="$PGPORT" \
     -c archive_mode=off -c archive_cleanup_command= -c recovery_end_command= -c synchronous_standby_names= \
     -c hot_standby=off -c autovacuum=off -c max_worker_processes=0 -c max_logical_replication_workers=0 \
     -c logging_collector=off -c log_destination=stderr -c log_min_messages=warning -c log_line_prefix= \
-    -c log_error_verbosity=default -c lc_messages=C -c timezone=UTC "$@" < /dev/null > "$state/log" 2>&1 9>&- &
+    -c log_error_verbosity=default -c lc_messages=C -c timezone=UTC < /dev/null > "$state/log" 2>&1 9>&- &
   server=$!
   trap stop_server EXIT
   trap exit HUP INT PIPE TERM

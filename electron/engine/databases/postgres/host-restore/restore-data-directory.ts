@@ -18,6 +18,7 @@ import {
 import { type DatabaseHost, type HostCommands, withCommonPart } from './host-commands.ts';
 import { type ListedBackup, locateChain, withRelayedFolders } from './open-relayed.ts';
 import { relayFiles, sizeOfRelayed } from './relay-files.ts';
+import { readReplayReport, REPLAY_WAL } from '../replay/replay-report.ts';
 
 const FIND_PGBACKREST = scriptFile(new URL('./find-pgbackrest.sh', import.meta.url));
 const MAKE_ROOM = scriptFile(new URL('./make-room.sh', import.meta.url));
@@ -26,7 +27,6 @@ const RESTORE = scriptFile(new URL('./restore.sh', import.meta.url));
 const RESTORE_PGBACKREST = scriptFile(new URL('./restore-pgbackrest.sh', import.meta.url));
 const RESTORE_BASE_BACKUP = scriptFile(new URL('./restore-base-backup.sh', import.meta.url));
 const DECOMPRESS = scriptFile(new URL('./decompress.sh', import.meta.url));
-const RESTORE_WAL = scriptFile(new URL('../replay/restore-wal.sh', import.meta.url));
 
 export interface DirectoryRestore extends ListedBackup {
   host: DatabaseHost;
@@ -54,21 +54,19 @@ const idOf = ({ spec, copy, facts }: ListedBackup): string =>
   hash('sha256', JSON.stringify([spec.at, copy.name, copy.made_at, facts.timeline, stopSettingOf(facts)]));
 
 /**
- * PostgreSQL ends a recovery without a target at the first segment that is missing or corrupt, and reports no error. It
- * has replayed the last segment only if it then asked for a later one.
  * @param isLatest Backup programs expire the WAL between older backups, so only the latest must reach the end.
  * @returns the reason and the fix if the target's result is not the restore point
  */
 export function judgeReplay(printed: Printed, facts: BackupFacts, isLatest: boolean): Replay | string {
   const { target_time: target, wal_end: last } = facts;
   const route = printed('Route') === 'direct' ? 'direct' : 'relay';
-  const commitMs = Date.parse(printed('Commit') ?? '');
-  const lastCommitAt = Number.isNaN(commitMs) ? undefined : iso(commitMs);
-  if (target !== undefined && printed('Stopped') === undefined)
-    return `the replay ended before the target time. ${TEST_THE_BACKUP}`;
-  if (target !== undefined && commitMs > Date.parse(target))
+  const newest = target === undefined ? (last ?? null) : null;
+  const { hasStopped, lastCommitMs, endedEarlyAt } = readReplayReport(printed, newest);
+  const lastCommitAt = lastCommitMs === null ? undefined : iso(lastCommitMs);
+  if (target !== undefined && !hasStopped) return `the replay ended before the target time. ${TEST_THE_BACKUP}`;
+  if (target !== undefined && (lastCommitMs ?? 0) > Date.parse(target))
     return 'the replay went past the target time. Select an earlier time';
-  const isComplete = target !== undefined || last === undefined || (printed('Requested') ?? '') > last;
+  const isComplete = endedEarlyAt === null;
   if (!isComplete && isLatest) return `the replay ended before the last WAL segment, ${last}. ${TEST_THE_BACKUP}`;
   return { route, lastCommitAt, isComplete, tablespaces: printed('Tablespaces') };
 }
@@ -146,7 +144,7 @@ async function runRestore(
 ): Promise<Replay | string> {
   const { facts, copy, commands } = restore;
   const format = formatPartOf(restore);
-  const recovery = [idOf(restore), route, String(facts.timeline ?? ''), stopSettingOf(facts), RESTORE_WAL];
+  const recovery = [idOf(restore), route, String(facts.timeline ?? ''), stopSettingOf(facts), REPLAY_WAL];
   const total = facts.size ?? copy.size;
   const command = {
     title: `Restore the base backup on the target${route === 'direct' ? ' from its store' : ''}, and replay the WAL`,

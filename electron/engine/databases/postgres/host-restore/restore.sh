@@ -1,10 +1,10 @@
 #!/bin/sh
 # Restores the data files into the work folder, replays the WAL, and writes the result.
 # Arguments: the id of the restore point, the route, the timeline or an empty string, the setting at which recovery stops
-# or an empty string, and the restore_command's script. The format's script precedes this one. Its function
+# or an empty string, and the text of replay-wal.sh. The format's script precedes this one. Its function
 # `restore_files` gets the other arguments, and writes the command that fetches a WAL file to fetch-wal.sh.
 # shellcheck disable=SC2154 # common.sh sets the variables.
-point=$1 route=$2 timeline=${3:-current} stop=$4 restore_wal=$5
+point=$1 route=$2 timeline=${3:-current} stop=$4 replay_wal=$5
 shift 5
 is_checksummed=true
 
@@ -46,17 +46,10 @@ for file in "$data"/*.conf "$data"/conf.d "$data"/*.crt "$data"/*.key; do
   [ ! -e "$file" ] || run cp cp -a -- "$file" .
 done
 
-# A timeline can only be named if it has a history file, which the backup's own may lack.
-! grep -qsx "START TIMELINE: $timeline" backup_label || timeline=current
 mkdir -p "$work/fetched"
 cd / || exit
-# shellcheck disable=SC2016 # That script expands them.
-printf '%s\n' 'set -- "$@" "$FETCHED_WAL" "$WALDUMP" sh "$FETCH_WAL"' "$restore_wal" > "$state/restore-wal.sh"
-export FETCHED_WAL="$work/fetched" WALDUMP="$bin/pg_waldump" FETCH_WAL="$state/fetch-wal.sh"
-: > "$new/recovery.signal"
-set -- -c restore_command="sh $state/restore-wal.sh %f %p" -c recovery_target_timeline="$timeline" -c recovery_min_apply_delay=0
-[ -z "$stop" ] || set -- "$@" -c "$stop" -c recovery_target_action=promote
-if ! start_server "$@"; then
+printf '%s\n' "$replay_wal" > "$state/replay-wal.sh"
+if ! start_server sh "$state/replay-wal.sh" start "$new" "$work/fetched" "$bin/pg_waldump" "$timeline" "$stop"; then
   ! grep -qx 'the WAL creates a tablespace' "$state/log" ||
     fail 'the WAL creates a tablespace. Select a later base backup, or a time before that'
   fail "$(describe_error 'the replay' "$state/log")"
@@ -81,9 +74,7 @@ rm -rf "${work:?}/store" "$work/fetched"
 {
   echo "Route: $route"
   [ -z "$oids" ] || echo "Tablespaces: $tablespaces"
-  ! grep -qE '^LOG: +recovery stopping (before|after) ' "$state/log" || echo 'Stopped: true'
-  sed -n 's/^recovery asks for \([0-9A-F]\{24\}\)$/Requested: \1/p' "$state/log" | sort | tail -n 1
-  sed -n 's/^LOG: *last completed transaction was at log time \([0-9-]*\) \([0-9:.]*\)+00$/Commit: \1T\2Z/p' "$state/log"
+  sh "$state/replay-wal.sh" report < "$state/log"
   echo "Point: $point"
 } > "$state/result.new"
 mv "$state/result.new" "$state/result"

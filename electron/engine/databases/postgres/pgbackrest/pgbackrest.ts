@@ -33,7 +33,7 @@ import { type BackupSpec, emptyBackupFacts } from '../../../backups/core/spec.ts
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { type Replay, replayArchive, noteRecoverableTime } from '../replay/replay-archive.ts';
 import type { ReadTask } from '../../../backups/core/reading.ts';
-import type { WalArchive } from '../replay/wal-archive.ts';
+import type { WalArchive } from '../replay/run-recovery.ts';
 
 /** The repository under test, with its pgBackRest command line and working directory. */
 interface Repository extends TempWorkspace {

@@ -10,8 +10,7 @@ import { InconclusiveError } from '../../../backups/core/outcome.ts';
 export const NO_ARCHIVING = "archive_mode = 'off'";
 
 /**
- * Tablespaces are moved into the folder, and Blackstart's recovery settings are omitted. `to` is only created once the
- * copy is complete.
+ * Tablespaces are moved into the folder. `to` is only created once the copy is complete.
  */
 export async function copyDataFolder(dataDir: string, to: string, signal: AbortSignal): Promise<void> {
   const folder = `${to}.partial`;

@@ -21,7 +21,6 @@ import {
   withPrograms,
   writePrivateFile,
 } from './cluster-programs.ts';
-import { CREATES_TABLESPACE, findEarlyEnd, type WalArchive } from './wal-archive.ts';
 import { segmentOf } from './wal-names.ts';
 import { exportPostgres } from '../server/export-postgres.ts';
 import { InconclusiveError } from '../../../backups/core/outcome.ts';
@@ -30,11 +29,12 @@ import { listRestoredDatabases } from '../server/list-restored-databases.ts';
 import { combineIncrements, type UnpackedChain } from './combine-increments.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
 import { requireStateAtTarget } from './require-state-at-target.ts';
-import { RESTART_MS, runRecovery } from './run-recovery.ts';
+import { RESTART_MS, runRecovery, type WalArchive } from './run-recovery.ts';
 import { restoreOnMatchingServer } from '../../../backups/contents/matching-server.ts';
 import { requireMatch, type ServerChoice } from '../../../backups/contents/server-choice.ts';
 import { startContainer } from '../../../backups/contents/server-runtime.ts';
 import { preloadSettings } from '../server/preloaded-extensions.ts';
+import { CREATES_TABLESPACE } from './replay-report.ts';
 
 /** Configuration files, and state that belongs to the source server's processes and standbys. */
 const NOT_TAKEN_OVER = [
@@ -165,8 +165,7 @@ async function recoverAndCheck(
   const settings = replaceSettings(cluster, control);
   await refuseTablespaceInOwnWal(context, cluster, control, backupLabel);
   context.progress('replaying the WAL');
-  const stoppedAtLsn = await runRecovery(context, cluster, settings, archive);
-  const log = readServerLog(cluster.folder.log);
+  const { lastCommitMs, stoppedAtLsn, endedEarlyAt } = await runRecovery(context, cluster, settings, archive);
   const hasChecksums = await checkPageChecksums(context, cluster, control('Data page checksum version') !== '0');
   if (context.dataFolderTo !== undefined) {
     // No program of the image may change the files while they are copied.
@@ -184,8 +183,6 @@ async function recoverAndCheck(
   const connect = (name: string): TempPostgres =>
     connectTempPostgres(context, { ...cluster, folder, server, database: name });
   try {
-    const committed = [...log.matchAll(/last completed transaction was at log time (\S+) ([\d:.]+)\+00/gu)].at(-1);
-    const lastCommitMs = committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`);
     if (archive?.target !== undefined) await requireStateAtTarget(connect('postgres'), archive.target, lastCommitMs);
     if (choice.mustMatch === true) requireMatch(choice, await hasAllExtensions(connect('postgres')));
     const { checked, ...caveats } = await checkRelations(context, connect('postgres'));
@@ -193,7 +190,6 @@ async function recoverAndCheck(
     const unlogged = needsRecovery ? await warnOfUnloggedTables(connect('postgres')) : {};
     const listed = await listRestoredDatabases(connect('postgres'), database);
     const restored = connect(listed.database);
-    const stoppedAt = archive === undefined ? null : findEarlyEnd(log, archive);
     return {
       query: restored.query,
       databases: listed.databases,
@@ -205,9 +201,9 @@ async function recoverAndCheck(
       lastCommitMs,
       stoppedAtLsn,
       earlyEnd:
-        stoppedAt === null
+        endedEarlyAt === null
           ? null
-          : `recovery stopped at WAL segment ${stoppedAt}, which is missing or corrupt, but the archive continues through ${archive?.newest ?? ''}`,
+          : `recovery stopped at WAL segment ${endedEarlyAt}, which is missing or corrupt, but the archive continues through ${archive?.newest ?? ''}`,
     };
   } catch (thrown) {
     await server.stop();
@@ -252,7 +248,7 @@ function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record
 }
 
 /**
- * Applies the tablespace guard of `writeRestoreCommand` to the backup's own WAL. backup_label takes precedence, because
+ * Applies the tablespace guard of replay-wal.sh to the backup's own WAL. backup_label takes precedence, because
  * its start position can be earlier than the one in pg_control.
  */
 async function refuseTablespaceInOwnWal(

@@ -43,6 +43,8 @@ interface PostgresServerOptions {
   /** Blocks network access, if the system supports it. */
   alone?: boolean | undefined;
   sandbox?: Sandbox | undefined;
+  /** A command that becomes the server. */
+  wrapper?: readonly string[];
 }
 
 /**
@@ -111,7 +113,7 @@ function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServer
     ...start.settings,
   };
   const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
-  return [join(programs.folder, 'postgres'), '-D', folder.dataDir, ...options];
+  return [...(start.wrapper ?? []), join(programs.folder, 'postgres'), '-D', folder.dataDir, ...options];
 }
 
 /** Returns the folder with the socket that clients must use for a running server in a sandbox or container. */

@@ -20,7 +20,6 @@ import { type DemoFile, readDemoFile } from './demo-file.ts';
 import { type DemoLaptop, planDemoSteps } from './demo-steps.ts';
 import { readSample, SAMPLE, type Sample, sampleFolder } from './sample.ts';
 import { canRunPostgres, findPostgresClient } from './sample-backup.ts';
-import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 import { CheckBlock } from '../../../../contract/check.ts';
 import { Prerequisite } from '../../../../contract/prerequisites.ts';
 import type { Backup } from '../../../../contract/system.ts';
@@ -59,7 +58,7 @@ export function deriveDemo(place: Target, example: Example): DerivedDemo {
     });
   const demo = readDemoFile(example);
   // Only the built-in folder is searched, because a kit may override an example with a real system's runbook.
-  const source = findRunbook(demo.runbook, [findInstallation().runbooks], { platforms: PLATFORM_STEPS });
+  const source = findRunbook(demo.runbook, [findInstallation().runbooks]);
   const tools = toolEnvironment(place.env, []);
   const laptop: DemoLaptop = {
     canRestore: sample.format === 'sqlite' || canRunPostgres(place),

@@ -17,7 +17,6 @@ import { ResolvedTargets } from '../../../runbooks/system-file/resolved-targets.
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import type { DemoFile } from './demo-file.ts';
 import { flowOf, simulateStep } from './simulate-step.ts';
-import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 
 export interface DemoLaptop {
   /** False if the sample backup needs a database server that is not installed. */
@@ -153,7 +152,7 @@ class StepPlanner {
     const { target, client } = this.#demo.restore;
     if (written.kind === 'restore') {
       const { kind, id, on, verify } = written;
-      return compileStep({ kind, id, on, verify, backup: 'sample' }, this.resolver, PLATFORM_STEPS);
+      return compileStep({ kind, id, on, verify, backup: 'sample' }, this.resolver);
     }
     // Like the target that they leave, the clients get their login from the environment.
     const env = {
@@ -168,7 +167,7 @@ class StepPlanner {
       if (VERSIONED_CLIENTS.has(value)) return this.#laptop.findClient(value) ?? value;
       return client === undefined ? value : value.replaceAll(client.folder, posix.dirname(this.#backup.at));
     });
-    return compileStep(WrittenStep.parse(JSON.parse(text)), this.resolver, PLATFORM_STEPS);
+    return compileStep(WrittenStep.parse(JSON.parse(text)), this.resolver);
   }
 
   /** Follows a simulated restore, and uses as much of that step as can run here. */

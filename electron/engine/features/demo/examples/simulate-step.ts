@@ -3,7 +3,6 @@ import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import type { StepBlock } from '../../../../contract/step.ts';
 import { compileStep } from '../../../runbooks/system-file/compile.ts';
 import { ResolvedTargets } from '../../../runbooks/system-file/resolved-targets.ts';
-import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 
 /** A demo cannot be started in another mode. Its report counts these steps as part of a live recovery. */
 const SIMULATED = { live: 'run', rehearsal: 'simulate' } as const;
@@ -21,7 +20,7 @@ export function flowOf({ id, budget, when, teardown, restores_service }: StepBlo
 export function simulateStep({ system, checks }: Runbook, step: Step, verifiedBy: string): StepBlock {
   // No cluster is pinned, so the commands must not refer to a pinned context.
   const unpinned = new ResolvedTargets(system?.definition ?? null, 'check');
-  const block = step.written === undefined ? step.block : compileStep(step.written, unpinned, PLATFORM_STEPS);
+  const block = step.written === undefined ? step.block : compileStep(step.written, unpinned);
   const common = {
     ...flowOf(step.block),
     when: undefined, // It may depend on what another simulated step would have captured.

@@ -6,7 +6,6 @@ import { stringify } from 'yaml';
 import { SHOP_DEMO_ID } from '../../../../contract/demo.ts';
 import { HOUR_MS, iso } from '../../../../contract/wording.ts';
 import { findRunbook } from '../../../runbooks/format/library.ts';
-import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 
 const ASSETS = fileURLToPath(new URL('../../../../../assets/demo-shop/', import.meta.url));
 const PRODUCTS = ['Green tea', 'Tea strainer', 'Assam', 'Two cups', 'Rooibos'];
@@ -86,5 +85,5 @@ export function writeShopRunbook(
 /** Returns null for any other id, and before the first demo. */
 export function findShopRunbook(dataDir: string, id: string): ReturnType<typeof findRunbook> | null {
   const folder = join(dataDir, SHOP_SYSTEM, 'runbook');
-  return id === SHOP_DEMO_ID && existsSync(folder) ? findRunbook(id, [folder], { platforms: PLATFORM_STEPS }) : null;
+  return id === SHOP_DEMO_ID && existsSync(folder) ? findRunbook(id, [folder]) : null;
 }

@@ -11,7 +11,6 @@ import { listRunbooks } from '../../../runbooks/format/library.ts';
 import { findSystem } from '../../../runbooks/system-file/read-system.ts';
 import type { System } from '../../../runbooks/system-file/system.ts';
 import { TemplateFile } from './template-file.ts';
-import { PLATFORM_STEPS } from '../../../platforms/steps.ts';
 
 export interface ExampleTemplate {
   name: Example;
@@ -28,7 +27,7 @@ export function readExample(name: Example): ExampleTemplate {
   const path = join(folder, TEMPLATE_FILE);
   const file = parseYamlOrThrow(TemplateFile, readFileSync(path, 'utf8'), path);
   const { system } = findSystem(name, readBesideOnDisk(path));
-  const runbooks = listRunbooks([folder], { platforms: PLATFORM_STEPS }).flatMap(({ runbook }) => runbook ?? []);
+  const runbooks = listRunbooks([folder]).flatMap(({ runbook }) => runbook ?? []);
   const main = runbooks.find(({ front }) => front.id === file.rebuild.runbook);
   if (system === null || main === undefined) throw new Error(`the example ${name} is invalid`);
   return { name, folder, file, system, main, others: runbooks.filter((runbook) => runbook !== main) };

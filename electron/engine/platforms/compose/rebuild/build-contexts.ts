@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 import { toItemLine } from '../../../audit-log/action-items/reduce-action-items.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { type ComposeModel, type ComposePart, lastText } from '../../../snapshots/compose-file/compose-model.ts';
 import { modelOf } from './override-files.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** Skips a remote context, and a path that depends on variables. */
 function findBuild(model: ComposeModel, parts: readonly ComposePart[]): { folder: string; dockerfile: string }[] {
@@ -20,7 +20,7 @@ function findBuild(model: ComposeModel, parts: readonly ComposePart[]): { folder
 }
 
 /** Returns an action item for the contexts whose Dockerfile is in neither the snapshot nor the restored data. */
-export async function listMissingBuildContexts({ snapshot, open, settings }: TaskContext): Promise<string[]> {
+export async function listMissingBuildContexts({ snapshot, open, settings }: RebuildContext): Promise<string[]> {
   // This advice must not stop a recovery that was resumed without the snapshot key.
   const opened = await open().catch(() => null);
   if (opened === null) return [];

@@ -3,8 +3,11 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import type { TaggedImage } from '../../../snapshots/store/images.ts';
 import { storedImageName } from '../../../snapshots/store/paths.ts';
-import { type ContextOf, nulSeparated, resultOf, type Runner } from '../../../rebuild/task.ts';
 import { TransferMeter } from '../../../base/tool/transfer-meter.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { inTurn } from '../../../rebuild/host-queues.ts';
+import { RebuildProblem } from '../../../rebuild/host.ts';
+import { projectOf } from './project.ts';
 
 const TAGGED = /^(?:[\w.-]+(?::\d+)?\/)?[a-z0-9][a-z0-9._/-]{0,200}:\w[\w.-]{0,127}$/u;
 
@@ -64,18 +67,26 @@ const otherImages = ({ workloads }: Snapshot): { service: string; id: string; na
   );
 
 /** The database's image is loaded first with all its names, and is not sent again. */
-export function selectImages({ args, snapshot }: Pick<ContextOf<'compose-load'>, 'args' | 'snapshot'>): TaggedImage[] {
-  const all = [...serviceImages(snapshot()), ...otherImages(snapshot())];
-  const databases = args.databases.split(' ');
+export function selectImages(
+  snapshot: Snapshot,
+  databases: readonly string[],
+  which: 'database' | 'others',
+): TaggedImage[] {
+  const all = [...serviceImages(snapshot), ...otherImages(snapshot)];
   const early = new Set(all.filter(({ service }) => databases.includes(service)).map(({ id }) => id));
   return [...Map.groupBy(all, ({ id }) => id)]
-    .filter(([id]) => early.has(id) === (args.which === 'database'))
+    .filter(([id]) => early.has(id) === (which === 'database'))
     .map(([id, users]) => ({ id, tags: [...new Set(users.map(({ name }) => name))] }));
 }
 
-export const loadImages: Runner<'compose-load'> = async (context) => {
-  const wanted = selectImages(context);
-  if (wanted.length === 0) return {};
+export async function loadImages(context: RebuildContext, wanted: readonly TaggedImage[]): Promise<void> {
+  if (wanted.length === 0) return;
+  await context.begin('Load the images');
+  await inTurn(context, 'images', () => sendImages(context, wanted));
+  await verifyImages(context, wanted);
+}
+
+async function sendImages(context: RebuildContext, wanted: readonly TaggedImage[]): Promise<void> {
   const snapshot = context.snapshot();
   for (const { id, tags } of wanted)
     context.print(`${tags.join(', ')}: ${formatBytes(snapshot.images.find((one) => one.id === id)?.size ?? 0)}`);
@@ -87,13 +98,13 @@ export const loadImages: Runner<'compose-load'> = async (context) => {
   const loads = parts.map((part, lane) => {
     // The engine compares every layer with its digest before it registers an image.
     const stdin = { stream: meter.count(images.archive(snapshot, part)), isSelfChecking: true };
-    return context.run(stdin, undefined, { lane });
+    return context.host.try([projectOf(snapshot).engine, 'load', '--quiet'], stdin, { lane });
   });
   // No load may outlive the attempt.
   await Promise.allSettled(loads);
   const failed = (await Promise.all(loads)).find(({ ok }) => !ok);
-  return failed === undefined ? {} : resultOf(failed);
-};
+  if (failed !== undefined) throw new RebuildProblem(failed.error);
+}
 
 /** An engine reports the digest of the config or, with the containerd store, of the manifest. Podman omits `sha256:`. */
 export function isStoredImage({ stored_images: all }: Snapshot, id: string, reported: string): boolean {
@@ -101,14 +112,15 @@ export function isStoredImage({ stored_images: all }: Snapshot, id: string, repo
   return [stored?.config, stored?.manifest, id].includes(`sha256:${reported.replace(/^sha256:/u, '')}`);
 }
 
-export const verifyImages: Runner<'compose-loaded'> = async (context) => {
-  const names = selectImages(context).flatMap(({ id, tags }) => tags.map((tag) => ({ id, tag })));
-  if (names.length === 0) return {};
-  const result = await context.run(nulSeparated(names.map(({ tag }) => tag)));
-  if (!result.ok) return resultOf(result);
-  const reported = result.stdout.trim().split('\n');
-  const wrong = names.filter(({ id }, index) => !isStoredImage(context.snapshot(), id, reported[index] ?? ''));
-  if (wrong.length === 0) return {};
+async function verifyImages({ host, snapshot }: RebuildContext, wanted: readonly TaggedImage[]): Promise<void> {
+  const names = wanted.flatMap(({ id, tags }) => tags.map((tag) => ({ id, tag })));
+  const inspect = [projectOf(snapshot()).engine, 'image', 'inspect', '--format={{.Id}}', '--'];
+  const { stdout } = await host.run('Verify the image ids', [...inspect, ...names.map(({ tag }) => tag)]);
+  const reported = stdout.trim().split('\n');
+  const wrong = names.filter(({ id }, index) => !isStoredImage(snapshot(), id, reported[index] ?? ''));
+  if (wrong.length === 0) return;
   const tags = wrong.map(({ tag }) => tag).join(', ');
-  return { problem: `On the target, ${tags} is not the image in the snapshot. Remove that image there, and retry.` };
-};
+  throw new RebuildProblem(
+    `On the target, ${tags} is not the image in the snapshot. Remove that image there, and retry.`,
+  );
+}

@@ -6,10 +6,8 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listAt, parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { ComposeModel, type ComposePart, lastText } from '../../../snapshots/compose-file/compose-model.ts';
 import type { ConfigFile, OpenedSnapshot } from '../../../snapshots/store/source.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
-import { dataDirectories } from '../../../rebuild/database-tasks.ts';
 import { serviceImages } from './images.ts';
 import { archivingServers, projectOf } from './project.ts';
 import { IMAGES_FILE, isGenerated, NO_ARCHIVING_FILE, ORIGINAL_IMAGE } from '../own-files.ts';
@@ -20,6 +18,8 @@ import { anonymousVolumes } from './resources.ts';
 import { detectApplications } from '../../../applications/detect.ts';
 import { selectInitialisers } from '../../../snapshots/compose-file/service-relations.ts';
 import { withPinnedPaths } from './pin-paths.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { dataDirectories } from '../../../rebuild/database-servers.ts';
 
 export function modelOf(snapshot: Snapshot, files: OpenedSnapshot['files']): ComposeModel {
   const { folder } = projectOf(snapshot);
@@ -100,7 +100,7 @@ function overrideImages(snapshot: Snapshot, files: OpenedSnapshot['files']): [se
   });
 }
 
-export function withOverrideFiles(context: TaskContext, { files, values }: OpenedSnapshot): ConfigFile[] {
+export function withOverrideFiles(context: RebuildContext, { files, values }: OpenedSnapshot): ConfigFile[] {
   const snapshot = context.snapshot();
   const { folder, files: paths, engine: program } = projectOf(snapshot);
   const { uid = 0, gid = 0 } = files.find(({ path }) => path === paths[0]) ?? {};

@@ -3,11 +3,7 @@ import { shellCommand, shellWord } from '../../../../contract/quoting.ts';
 import { type PausedJob, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { declaredImageOf, type Snapshot } from '../../../../contract/snapshot.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext } from '../../../rebuild/task.ts';
-import { upOptions } from '../steps/compose-target.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
-import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 import { isBackupJob } from '../../../snapshots/inventory/jobs.ts';
 import {
   defaultOverrideOf,
@@ -19,9 +15,18 @@ import {
   VARIABLES_FILE,
 } from '../own-files.ts';
 import { serviceImages } from './images.ts';
-import { archivingServers, composeOptions, projectOf } from './project.ts';
+import { upOptions, archivingServers, projectOf, upCommand, composeLine } from './project.ts';
 import { anonymousVolumes } from './resources.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { script } from '../../../databases/core/load-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { nulSeparated, withAllInput, RebuildProblem } from '../../../rebuild/host.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-targets.ts';
+import { FIND_MARKS } from '../../../runbooks/system-file/rebuild/paused-services.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+
+export const MARK_PAUSED = [FIND_MARKS, scriptFile(new URL('./mark-paused.sh', import.meta.url))];
+const WRITE_HOLDS = scriptFile(new URL('./write-holds.sh', import.meta.url));
 
 /** The project's own files stay as they are if Compose finds an override file by itself. */
 function holdFileOf(snapshot: Snapshot): string {
@@ -29,7 +34,7 @@ function holdFileOf(snapshot: Snapshot): string {
   return others.at(-1) ?? defaultOverrideOf(projectOf(snapshot).folder, main) ?? main;
 }
 
-function holdsOf({ snapshot: get, settings, system, values }: TaskContext): Hold[] {
+function holdsOf({ snapshot: get, settings, system, values }: RebuildContext): Hold[] {
   const snapshot = get();
   const withCommand = Object.keys(system.places ?? {})
     .filter((name) => values[archivingCapture(name)] === 'true')
@@ -43,36 +48,34 @@ function holdsOf({ snapshot: get, settings, system, values }: TaskContext): Hold
   ];
 }
 
-const composeLine = (snapshot: Snapshot, overrides: readonly string[]): string =>
-  `${composeProgram(projectOf(snapshot)).join(' ')} ${composeOptions(snapshot, overrides)}`;
-
-export const markPaused: RebuildTask = async (context) => {
-  const paused = pausedServices(context.snapshot(), context.settings);
-  const result = await context.run(nulSeparated([projectOf(context.snapshot()).project, ...paused]));
-  return result.ok ? { captures: { compose_pause_folder: result.stdout.trim() } } : resultOf(result);
-};
+export async function markPaused({ host, snapshot, settings, capture }: RebuildContext): Promise<void> {
+  const names = [projectOf(snapshot()).project, ...pausedServices(snapshot(), settings)];
+  const { stdout } = await host.run('Mark the paused services', script(MARK_PAUSED, ...names));
+  capture({ compose_pause_folder: stdout.trim() });
+}
 
 /** A project without any container could not be refreshed. The engine never starts one that was only created. */
-export const createPaused: RebuildTask = async ({ snapshot, settings, values, open, run }) => {
-  if (findValue(values, 'compose_started') !== '') return {};
+export async function createPaused({ host, snapshot, settings, open }: RebuildContext): Promise<void> {
   const paused = pausedServices(snapshot(), settings);
-  const services = serviceImages(snapshot()).map(({ service }) => service);
+  const services = serviceImages(snapshot()).flatMap(({ service }) => (paused.includes(service) ? service : []));
+  if (services.length === 0) return;
   // An error message of Compose can quote a secret.
   await open();
-  return resultOf(await run(nulSeparated(services.filter((service) => paused.includes(service)))));
-};
+  await host.run('Create the containers without starting them', upCommand(snapshot(), '--no-start', services));
+}
 
-export const writeHolds: RebuildTask = async (context) => {
-  if (!context.isLive) return {};
+export async function writeHolds(context: RebuildContext): Promise<void> {
   const snapshot = context.snapshot();
   const { folder } = projectOf(snapshot);
   const file = holdFileOf(snapshot);
   const test = `${composeLine(snapshot, projectOf(snapshot).files.includes(file) ? [] : [file])} config`;
   const lines = holdsOf(context).map((hold) => holdLine(hold, folder));
-  const result = await context.run(nulSeparated([folder, file, HOLD_MARK, test, ...lines]));
-  if (result.stdout !== '') context.print(result.stdout.trim());
-  return resultOf(result);
-};
+  await context.begin('Keep a plain "docker compose up" from releasing what is paused');
+  const input = nulSeparated([folder, file, HOLD_MARK, test, ...lines]);
+  const { ok, stdout, error } = await context.host.try(withAllInput(script([WRITE_HOLDS])), input);
+  if (stdout !== '') context.print(stdout.trim());
+  if (!ok) throw new RebuildProblem(error);
+}
 
 function removeHold(snapshot: Snapshot, hold: Hold): string {
   const pattern = `/${holdComment(hold).replaceAll('.', '[.]')}$/d`;
@@ -108,7 +111,7 @@ function startService(snapshot: Snapshot, { kind, service }: Hold): string {
   return isRenamed && !needsVolumes && engine === 'docker' ? `{ ${up()} || ${up(IMAGES_FILE)}; }` : up(IMAGES_FILE);
 }
 
-export function listPaused(context: TaskContext): PausedJob[] {
+export function listPaused(context: RebuildContext): PausedJob[] {
   const snapshot = context.snapshot();
   const marks = findValue(context.values, 'compose_pause_folder');
   const backup = { destination: null };

@@ -1,12 +1,12 @@
 /** Finds the services that run a database's image once on its volume, for example to set the owner. */
-import { loadedServers } from '../../../rebuild/database-tasks.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer, needsDumps } from '../../../databases/registry.ts';
 import { serviceImages } from './images.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { loadedServers } from '../../../rebuild/database-servers.ts';
 
 /** A server may wait for such a service without declaring that. A job is never one, because it could restore or back up. */
-export function listPreparers(context: TaskContext): string[] {
+export function listPreparers(context: RebuildContext): string[] {
   const snapshot = context.snapshot();
   const { workloads, data } = snapshot;
   const paused = pausedServices(snapshot, context.settings);

@@ -1,10 +1,12 @@
 /** Derives the Compose command line and the lists of services from a snapshot. */
+import { script } from '../../../databases/core/load-target.ts';
 import { posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
-import { shellWord } from '../../../../contract/quoting.ts';
+import { shellWord, shellCommand } from '../../../../contract/quoting.ts';
 import type { ComposeProject, DatabaseServer, Snapshot } from '../../../../contract/snapshot.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import { IMAGES_FILE, NO_ARCHIVING_FILE } from '../own-files.ts';
+import { composeProgram } from '../../../runbooks/system-file/targets/compose.ts';
 
 /** @throws EngineError `refused` if a name could be mistaken for an option. */
 export function projectOf({ runtime, workloads }: Snapshot): ComposeProject {
@@ -30,7 +32,7 @@ export const standaloneNames = (snapshot: Snapshot): string[] =>
 const overridesOf = (snapshot: Snapshot): string[] =>
   archivingServers(snapshot).length === 0 ? [IMAGES_FILE] : [IMAGES_FILE, NO_ARCHIVING_FILE];
 
-export function composeOptions(snapshot: Snapshot, overrides: readonly string[] = overridesOf(snapshot)): string {
+function composeOptions(snapshot: Snapshot, overrides: readonly string[] = overridesOf(snapshot)): string {
   const { project, folder, env_files, profiles, engine } = projectOf(snapshot);
   const own = projectOf(snapshot).files;
   const relative = (path: string): string => (path.startsWith(`${folder}/`) ? path.slice(folder.length + 1) : path);
@@ -44,4 +46,26 @@ export function composeOptions(snapshot: Snapshot, overrides: readonly string[] 
   ]
     .map(shellWord)
     .join(' ');
+}
+
+/** Selects the containers of project `$1`. */
+export const OF_PROJECT = '--filter "label=com.docker.compose.project=$1"';
+
+export const withEngine = (snapshot: Snapshot, ...lines: string[]): string[] => [
+  `engine=${projectOf(snapshot).engine}`,
+  ...lines,
+];
+
+export const composeLine = (snapshot: Snapshot, overrides?: readonly string[]): string =>
+  `${composeProgram(projectOf(snapshot)).join(' ')} ${composeOptions(snapshot, overrides)}`;
+
+/** In podman-compose, `--pull` takes no value. The override file sets its pull policy. */
+export const upOptions = (engine: ComposeProject['engine']): string =>
+  `--no-deps --no-build${engine === 'docker' ? ' --pull=never' : ''}`;
+
+/** Nothing is pulled or built. Without a list of services, Compose would start all of them. */
+export function upCommand(snapshot: Snapshot, mode: '--detach' | '--no-start', services: readonly string[]): string[] {
+  const { folder, engine } = projectOf(snapshot);
+  const up = `${composeLine(snapshot)} up ${mode} ${upOptions(engine)} ${shellCommand(services)}`;
+  return script([`cd -- "$1" && ${up}`], folder);
 }

@@ -2,9 +2,14 @@
 import type { ComposeProject, Snapshot } from '../../../../contract/snapshot.ts';
 import { type AnonymousVolume, parseAnonymousVolume } from '../../../runbooks/system-file/targets/anonymous-volumes.ts';
 import { deviceOf } from '../../../snapshots/compose-file/bound-volumes.ts';
-import { nulSeparated, type RebuildTask, resultOf } from '../../../rebuild/task.ts';
-import { projectOf } from './project.ts';
+import { projectOf, withEngine } from './project.ts';
 import { isZoneName, mountedZoneFiles } from '../time-zone.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { forEachInput } from '../../../rebuild/host.ts';
+
+const CREATE_ZONE_FILE = forEachInput(2, [scriptFile(new URL('./create-zone-file.sh', import.meta.url))]);
+const CREATE_VOLUME = scriptFile(new URL('./create-volume.sh', import.meta.url));
 
 export function anonymousVolumes({ data, workloads }: Snapshot): AnonymousVolume[] {
   return data
@@ -26,17 +31,19 @@ export function volumesOf(snapshot: Snapshot): (ComposeProject['volumes'][number
   ];
 }
 
-export const createZoneFiles: RebuildTask = async ({ snapshot, run }) => {
+export function createZoneFiles({ host, snapshot }: RebuildContext): Promise<void> {
   const { time_zone: zone = '' } = projectOf(snapshot());
   const args = mountedZoneFiles(snapshot().workloads).flatMap((path) => [path, isZoneName(zone) ? zone : 'Etc/UTC']);
-  return args.length === 0 ? {} : resultOf(await run(nulSeparated(args)));
-};
+  return host.runWith('Create missing time zone files', CREATE_ZONE_FILE, args);
+}
 
 /**
  * Compose only creates a volume together with a container, which needs its image. Creating the volumes here lets their
  * restores run while the images load. Compose uses a volume that exists, so one that is created here is never remote.
  */
-export const createVolumes: RebuildTask = async ({ snapshot, system, isLive, run, print }) => {
+export async function createVolumes({ host, snapshot, system, isLive, begin, print }: RebuildContext): Promise<void> {
+  const title = 'Create missing volumes';
+  await begin(title);
   const { project } = projectOf(snapshot());
   const restored = Object.values(system.places ?? {}).flatMap((place) =>
     typeof place === 'object' && 'volume' in place ? [place.volume.replaceAll('{{{{', '{{')] : [],
@@ -60,5 +67,5 @@ export const createVolumes: RebuildTask = async ({ snapshot, system, isLive, run
         ...owner,
       ];
     });
-  return wanted.length === 0 ? {} : resultOf(await run(nulSeparated(wanted.flat())));
-};
+  await host.runWith(title, forEachInput(5, withEngine(snapshot(), CREATE_VOLUME)), wanted.flat());
+}

@@ -7,10 +7,8 @@ import { Cluster, namespaceOf } from '../rebuild/cluster.ts';
 import type { ComparisonRow } from '../../../../contract/production-comparison.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import { expected } from '../../../comparison/rows.ts';
-import type { ContextOf } from '../../../rebuild/task.ts';
 import { classMapOf } from '../rebuild/planned-objects.ts';
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import type { DataItem, Deployment } from '../../../../contract/snapshot.ts';
 import { treesOf } from '../../../comparison/files/measured.ts';
 import type { Measurement } from '../../../comparison/measurement.ts';
@@ -18,14 +16,16 @@ import { isMeasuredService } from '../../../comparison/services/measured.ts';
 import { isServed } from '../../../comparison/sites/measured.ts';
 import { isExcluded } from '../../../snapshots/checks/judge-coverage.ts';
 import { withoutOwnedDatabases } from '../../../runbooks/system-file/cluster/database-owners.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const changed = (item: string, production: string, found: string, reason: string): ComparisonRow =>
   expected({ part: 'services', item, production, found }, reason);
 
 /** Lists the names that a rebuild has replaced on purpose. No side effects. */
-export function listChanges(context: Pick<ContextOf<'compare'>, 'snapshot' | 'args' | 'values'>): ComparisonRow[] {
+export function listChanges(context: Pick<RebuildContext, 'snapshot' | 'kube' | 'values'>): ComparisonRow[] {
   const { namespace } = namespaceOf(context.snapshot());
-  const target = context.args.namespace;
+  const target = context.kube.namespace;
   const registries = readValue(context.values, 'renamed_registries');
   const rows: ComparisonRow[] = [];
   if (target !== namespace) rows.push(changed('Namespace', namespace, target, 'the target has this name'));
@@ -48,10 +48,10 @@ export const KUBERNETES_MEASURING: PlatformMeasuring<KubernetesSettings> = {
   },
 
   rebuilt:
-    ({ args, env }) =>
+    ({ kube, env }) =>
     async (signal, work) => {
       const { withNamespaceReaders } = await import('./readers.ts');
-      const kubectl = new Cluster({ args, env, signal });
+      const kubectl = new Cluster({ kube, env, signal });
       return withNamespaceReaders({ kubectl, namespace: kubectl.namespace, mayExec: true }, work);
     },
 

@@ -1,10 +1,10 @@
 /** Decides which objects a rebuild must create. Controllers create the others again. */
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { isHelmStorage } from './helm-releases.ts';
 import type { LiveObject } from './kubectl.ts';
 import { controllerOf, isCustom, isKind, type LiveObjects } from './live-objects.ts';
 import { stopFieldOf } from '../finished-jobs.ts';
+import { KEPT_MARK } from '../own-marks.ts';
 
 /** The name of the read-only role's objects, and their `app.kubernetes.io/name`. They belong to the old cluster. */
 export const READER = 'blackstart-read';

@@ -4,12 +4,12 @@ import { EngineError } from '../../../../contract/errors.ts';
 import type { Deployment, SnapshotGap } from '../../../../contract/snapshot.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { entriesAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { gap } from '../../../snapshots/sources/gaps.ts';
 import type { LiveObject } from './kubectl.ts';
 import { idOf } from './live-objects.ts';
 import { distinct } from './references.ts';
 import type { RunningValue } from './running-values.ts';
+import { KEPT_MARK } from '../own-marks.ts';
 
 interface StaleValues {
   /** The sources with their running values, keyed by id. */

@@ -1,10 +1,10 @@
 /** Asks the API server whether it would admit a temporary pod. A dry run stores nothing. */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import type { Cluster } from './cluster.ts';
 import { type Fields, fieldsAt, hasEnded, isPodOf, nameOf } from './objects.ts';
 import { fitsQuotas, type NamespaceLimits } from './pod-resources.ts';
 import { containersOf } from '../pod-spec.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
 
 /** `unanswered` means that the API server could not be asked. */
 export interface Refusal {

@@ -4,13 +4,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
 import type { Archiving } from '../../../databases/server-engine.ts';
 import { type Fields, fieldsAt, recordsAt, withTexts } from './objects.ts';
 import { mainContainersOf, podSpecOf, podTemplateOf } from '../pod-spec.ts';
 import type { PlannedObject } from './phases.ts';
-import type { ClusterContext } from './cluster.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 const BACKUP_SIDECAR = /backrest|wal-?[ge]\b|barman|backup|litestream|restic|kopia|borg/iu;
 const ARCHIVING_ON = /(archive[_-]mode(?:\s*=\s*|\s+(?:to\s+)?)['"]?)(?:on|always|true|yes|1)\b/giu;
@@ -23,7 +22,7 @@ export interface QuietDatabase {
   wasArchiving: boolean;
 }
 
-function mainContainerOf({ snapshot }: TaskContext, id: string, content: Fields): Fields | undefined {
+function mainContainerOf({ snapshot }: RebuildContext, id: string, content: Fields): Fields | undefined {
   const others = snapshot().workloads.find(({ name }) => name === id)?.other_images ?? [];
   return mainContainersOf(content).find(({ name }) => !others.some(({ container }) => container === name));
 }
@@ -46,7 +45,7 @@ function argsWithoutArchiving({ program, off }: Archiving, container: Fields, im
  * Turns archiving off in each database server and in the configuration that it names. Removes the backup sidecars of
  * every workload that starts, because an application may have its own, such as Litestream.
  */
-export function quietDatabases(context: ClusterContext, planned: readonly PlannedObject[]): QuietDatabase[] {
+export function quietDatabases(context: RebuildContext, planned: readonly PlannedObject[]): QuietDatabase[] {
   const snapshot = context.snapshot();
   const paused = pausedServices(snapshot, context.settings);
   const services = snapshot.workloads.flatMap(({ name, role }) =>

@@ -1,7 +1,6 @@
 /** Defines the temporary pod that mounts a claim. A run, its checks and the printed plan all use this definition. */
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { CLAIM_CONTAINER, claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
-import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { type Fields, hasEnded, idOf, nameOf, recordsAt, removeFields, RESTRICTED } from './objects.ts';
 import { NO_NODE } from './paused.ts';
 import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';
@@ -9,6 +8,7 @@ import { podSpecOf, volumesOf } from '../pod-spec.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import type { SnapshotStore } from '../../../snapshots/store/store.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
 
 /** The pod of an aborted run frees its claim by itself after this time. */
 const LIFETIME_SECONDS = 48 * 3600;

@@ -6,7 +6,6 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { claimPodName } from '../../../runbooks/system-file/targets/claim.ts';
 import { selectSnapshot } from '../../../rebuild/select-snapshot.ts';
-import { type ContextOf, resultOf, type Runner, waitUntil } from '../../../rebuild/task.ts';
 import {
   type Admission,
   admit,
@@ -17,12 +16,16 @@ import {
   uidOf,
 } from './admission.ts';
 import { claimPodVariants, findClaim, type StoredImages } from './claim-pod-spec.ts';
-import { Cluster, type ClusterContext } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { findClaimImage, nameInCluster, NO_TOOL_IMAGE } from './images.ts';
 import { asInput, type Fields } from './objects.ts';
 import { waitForPods } from './wait-for-pods.ts';
 import { containersOf } from '../pod-spec.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { RebuildProblem, failWith } from '../../../rebuild/host.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { resumeImageServer } from './serve-images.ts';
 
 const KINDS = ['persistentvolumeclaims,pods,deployments,statefulsets,daemonsets,cronjobs'];
 /** A stopped workload's pods count against the quota until they have terminated. */
@@ -30,7 +33,7 @@ const QUOTA_SECONDS = 300;
 
 /** @throws EngineError `not-found` */
 async function findImage(
-  context: ClusterContext,
+  context: RebuildContext,
   workloads: readonly Fields[],
 ): Promise<StoredImages & { image: string }> {
   const { store, system, values } = context;
@@ -44,29 +47,28 @@ async function findImage(
   return { store, snapshot, image: renamed ?? nameInCluster(context, image.names[0] ?? '', image.id) };
 }
 
-function refuse(claim: string, refusal: Refusal): { problem: string } {
+function refuse(claim: string, refusal: Refusal): RebuildProblem {
   const { text, fix } = describeRefusal(`the claim ${claim}`, refusal);
-  return { problem: `${text} ${fix}` };
+  return new RebuildProblem(`${text} ${fix}`);
 }
 
-/** Runs while the application is still up. The argument `stopped` lists the workloads that are stopped later. */
-export const dryRunClaimPod: Runner<'claim-pod-dry-run'> = async (context) => {
+/** Runs while the application is still up. `stopped` lists the workloads that are stopped later. */
+export async function dryRunClaimPod(
+  context: RebuildContext,
+  claim: string,
+  stopped: readonly string[],
+): Promise<void> {
   const cluster = new Cluster(context);
-  const { claim, stopped } = context.args;
   const objects = await cluster.get(KINDS);
   const image = await findImage(context, objects);
-  const limits = { ...(await readLimits(cluster)), leaving: listLeavingPods(objects, stopped.split(' ')) };
+  const limits = { ...(await readLimits(cluster)), leaving: listLeavingPods(objects, stopped) };
   const admission = await admit(cluster, claimPodVariants(claim, image, objects, limits), limits);
-  return admission.outcome === 'admitted' ? {} : refuse(claim, admission);
-};
+  if (admission.outcome !== 'admitted') throw refuse(claim, admission);
+}
 
 /** Returns the variant of the pod that the namespace admits. The claim does not have to exist. */
-export async function admitClaimPod(
-  context: ContextOf<'claim-pod'>,
-  known?: Fields[],
-): Promise<{ pod: Fields } | { problem: string }> {
+export async function admitClaimPod(context: RebuildContext, claim: string, known?: Fields[]): Promise<Fields> {
   const cluster = new Cluster(context);
-  const claim = context.args.claim;
   const objects = known ?? (await cluster.get(KINDS));
   const image = await findImage(context, objects);
   const ask = async (): Promise<Admission> => {
@@ -78,26 +80,25 @@ export async function admitClaimPod(
     if (admission.outcome === 'over-quota') admission = await ask();
     return admission.outcome === 'over-quota' ? admission.reason : null;
   });
-  if (admission.outcome !== 'admitted') return refuse(claim, admission);
-  return admission;
+  if (admission.outcome !== 'admitted') throw refuse(claim, admission);
+  return admission.pod;
 }
 
-export const mountClaim: Runner<'claim-pod'> = async (context) => {
+export async function mountClaim(context: RebuildContext, claim: string): Promise<void> {
+  await resumeImageServer(context);
   const cluster = new Cluster(context);
-  const claim = context.args.claim;
   const objects = await cluster.get(KINDS);
   if (findClaim(objects, claim) === undefined)
-    return {
-      problem: `The claim ${claim} does not exist in the namespace ${cluster.namespace}. Create it, then retry.`,
-    };
-  const admission = await admitClaimPod(context, objects);
-  if ('problem' in admission) return admission;
-  const result = await context.run(asInput([admission.pod]));
-  if (!result.ok) return resultOf(result);
-  const uid = uidOf(admission.pod);
+    throw new RebuildProblem(
+      `The claim ${claim} does not exist in the namespace ${cluster.namespace}. Create it, then retry.`,
+    );
+  const pod = await admitClaimPod(context, claim, objects);
+  const { ok, error } = await context.host.try(['kubectl', 'create', '--filename=-'], asInput([pod]));
+  if (!ok) throw new RebuildProblem(error);
+  const uid = uidOf(pod);
   const owner = uid === undefined ? 'the user that the cluster assigns' : `uid ${uid}`;
   if (uid !== '0')
     context.print(`The namespace admits no pod that runs as root, so all files will belong to ${owner}.`);
   const { problem } = await waitForPods(context, [`pod/${claimPodName(claim)}`], 'running');
-  return problem === null ? {} : { problem };
-};
+  failWith(problem);
+}

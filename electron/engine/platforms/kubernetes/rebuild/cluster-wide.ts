@@ -3,13 +3,14 @@ import { typeOfId } from '../../../../contract/cluster-needs.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { entriesAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { waitUntil } from '../../../rebuild/task.ts';
 import { GET_OBJECTS, parseObjects } from '../../../snapshots/store/kubectl.ts';
 import { isDefaultClass, isDefaultMark } from '../cluster-wide-fields.ts';
 import { isForbidden } from '../read/kubectl.ts';
-import { Cluster, type ClusterContext } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { type Fields, idOf, nameOf, recordsAt, removeFields } from './objects.ts';
 import type { Entry, PlannedObject } from './phases.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
 
 const ESTABLISH_SECONDS = 120;
 const UNKNOWN_TYPE = /doesn't have a resource type/u;
@@ -63,7 +64,7 @@ async function yieldToDefault(cluster: Cluster, object: PlannedObject): Promise<
  * @throws EngineError `bad`
  */
 export async function withoutExisting(
-  context: ClusterContext,
+  context: RebuildContext,
   objects: readonly PlannedObject[],
 ): Promise<PlannedObject[]> {
   const cluster = new Cluster(context);
@@ -88,7 +89,7 @@ const isEstablished = (definition: Fields): boolean =>
   recordsAt(definition, 'status', 'conditions').some(({ type, status }) => type === 'Established' && status === 'True');
 
 /** Returns the problem, or null once the cluster serves the CRDs among the objects. */
-export function waitForDefinitions(context: ClusterContext, objects: readonly Entry[]): Promise<string | null> {
+export function waitForDefinitions(context: RebuildContext, objects: readonly Entry[]): Promise<string | null> {
   const cluster = new Cluster(context);
   const definitions = objects.filter(({ kind }) => kind === 'CustomResourceDefinition');
   return waitUntil(context, ESTABLISH_SECONDS, async () => {

@@ -11,12 +11,8 @@ import {
   parseResources,
 } from '../../../snapshots/store/kubectl.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import type { Fields } from './objects.ts';
-import type { ClusterArgs } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
-
-export type ClusterContext = TaskContext<ClusterArgs>;
-export type ClusterTask = RebuildTask<ClusterArgs>;
+import type { KubeTarget } from '../../../../contract/engine-work.ts';
 
 export function namespaceOf({ runtime }: Snapshot): KubernetesNamespace {
   if (runtime.kind !== 'kubernetes') throw new Error('not the snapshot of a namespace');
@@ -28,8 +24,8 @@ export class Cluster extends Kubectl {
   /** For an operator's shell. */
   readonly commandLine: string;
 
-  constructor({ args, env, signal }: Laptop & { args: ClusterArgs }) {
-    const { context, namespace, kubeconfig = '', kubeconfigs = '' } = args;
+  constructor({ kube, env, signal }: Laptop & { kube: KubeTarget }) {
+    const { context, namespace, kubeconfig = '', kubeconfigs = '' } = kube;
     const options = [...(context === '' ? [] : [`--context=${context}`]), `--namespace=${namespace}`];
     super({ env: kubeconfigs === '' ? env : { ...env, KUBECONFIG: kubeconfigs }, signal }, options);
     this.namespace = namespace;

@@ -1,13 +1,14 @@
 /** Gives a rehearsed Traefik its CRDs, and read access to the namespaces of its rehearsal. */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { grantRole, RBAC } from '../grant-role.ts';
-import { apply } from './apply.ts';
-import { Cluster, type ClusterTask } from './cluster.ts';
+import { apply, ANY_NAMESPACE } from './apply.ts';
+import { Cluster } from './cluster.ts';
 import { type Fields, fieldsAt, idOf, nameOf } from './objects.ts';
 import { planObjects } from './planned-objects.ts';
 import { listWatchedNamespaces, TRAEFIK_GROUPS } from './sandbox-controller.ts';
 import { refuseProduction, refuseSandbox, REHEARSAL_LABEL } from './sandbox-namespace.ts';
-import { controllersOf, findUnconfinable } from '../steps/controllers.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { controllersOf, findUnconfinable } from '../controllers.ts';
 
 const read = (apiGroups: string[], ...resources: string[]): Fields => ({
   apiGroups,
@@ -32,9 +33,10 @@ function grant(kind: keyof typeof RULES, own: string, more: Fields): Fields[] {
   return grantRole(kind, { name: `blackstart-${own}`, ...more }, RULES[kind], accounts);
 }
 
-export const confineController: ClusterTask = async (context) => {
+export async function confineController(context: RebuildContext): Promise<void> {
   const snapshot = context.snapshot();
-  if (controllersOf(snapshot).length === 0) return {};
+  if (controllersOf(snapshot).length === 0) return;
+  await context.begin('Confine the ingress controller');
   const cluster = new Cluster(context);
   await refuseProduction(cluster, context.store, snapshot.system);
   const planned = await planObjects(context);
@@ -58,11 +60,11 @@ export const confineController: ClusterTask = async (context) => {
       spec: { ...fieldsAt(one, 'spec'), conversion: undefined },
     }));
   const watched = listWatchedNamespaces(context);
-  await apply(context, [
+  const objects = [
     ...missing,
     ...grant('ClusterRole', cluster.namespace, { labels }),
     ...watched.flatMap((namespace) => grant('Role', cluster.namespace, { namespace })),
-  ]);
+  ];
+  await apply(context, objects, ANY_NAMESPACE);
   context.print(`The controller can read these namespaces: ${watched.join(', ')}.`);
-  return {};
-};
+}

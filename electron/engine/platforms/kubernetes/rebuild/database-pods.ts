@@ -5,10 +5,9 @@ import type { DatabaseServer, SnapshotImage } from '../../../../contract/snapsho
 import { type DatabaseId, ADDRESSING } from '../../../../contract/databases.ts';
 import { databasePodName, databaseImageOf } from '../../../runbooks/system-file/cluster/sandbox-cluster.ts';
 import type { AddressMap } from '../../../rebuild/addresses.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
 import type { Fields } from './objects.ts';
-import type { ClusterContext } from './cluster.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 export interface DatabasePod {
   name: string;
@@ -18,7 +17,7 @@ export interface DatabasePod {
 }
 
 /** @throws EngineError `not-found` if the snapshot lacks an image */
-export function listDatabasePods({ isLive, snapshot, settings }: TaskContext): DatabasePod[] {
+export function listDatabasePods({ isLive, snapshot, settings }: RebuildContext): DatabasePod[] {
   const outside = isLive ? [] : snapshot().database_servers.filter(({ placement }) => placement === 'outside');
   const byEngine = Map.groupBy(outside, (server) => engineOfServer(server).id);
   return [...byEngine].flatMap(([engine, servers]) => {
@@ -32,8 +31,8 @@ export function listDatabasePods({ isLive, snapshot, settings }: TaskContext): D
   });
 }
 
-export function databasePodAddresses(context: ClusterContext): AddressMap {
-  const domain = `${context.args.namespace}.svc.cluster.local`;
+export function databasePodAddresses(context: RebuildContext): AddressMap {
+  const domain = `${context.kube.namespace}.svc.cluster.local`;
   return Object.fromEntries(
     listDatabasePods(context).flatMap(({ name, servers }) => servers.map(({ id }) => [id, `${name}.${domain}`])),
   );
@@ -46,7 +45,7 @@ export const withoutRequiredTls = (text: string): string =>
 /** Returns the pod and its Service. The password is the same in each attempt, because a pod cannot be changed. */
 export function databasePodObjects(
   { name, engine, servers }: DatabasePod,
-  { runDir }: TaskContext,
+  { runDir }: RebuildContext,
   image: string,
   spec: Fields,
 ): Fields[] {

@@ -5,9 +5,8 @@ import { NO_CLASS, type SiteHandover } from '../../../../contract/rebuild.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { addressCapture, hostParam } from '../../../runbooks/system-file/cluster/outside-databases.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
-import type { SiteMove } from '../../../rebuild/task.ts';
 import { quietDatabases } from './archiving.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { type Address, findAnswering } from './entrances.ts';
 import { readEntrances } from './new-entrances.ts';
 import { matchesHost } from './routes.ts';
@@ -20,11 +19,12 @@ import { withHeldBack } from './held-back.ts';
 import { describeUnenforced } from './webhooks.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import type { PlannedObject } from './phases.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { runningExclusion, spareName } from '../read/stale-values.ts';
 import { describeFinishedJobs } from './history.ts';
 import { remindOfIdentities } from './workload-identities.ts';
+import type { SiteMove, RebuildContext } from '../../../rebuild/context.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const typeOf = (address: string): SiteHandover['dns'][number]['type'] =>
   isIP(address) === 6 ? 'AAAA' : address === '' || isIP(address) === 4 ? 'A' : 'CNAME';
@@ -38,7 +38,7 @@ interface Site {
   entrance: Address | undefined;
 }
 
-async function listSites(context: ClusterContext): Promise<Site[]> {
+async function listSites(context: RebuildContext): Promise<Site[]> {
   const snapshot = context.snapshot();
   const { hosts } = namespaceOf(snapshot);
   const find = async (ids: readonly string[], port: number): Promise<Address | undefined> => {
@@ -99,7 +99,7 @@ function describeStaleValues(snapshot: Snapshot): string[] {
   });
 }
 
-function listActionItems(context: ClusterContext, planned: readonly PlannedObject[]): string[] {
+function listActionItems(context: RebuildContext, planned: readonly PlannedObject[]): string[] {
   const { values } = context;
   const { releases, gitops } = namespaceOf(context.snapshot());
   const addresses = Object.entries(parseHostMap(readValue(values, 'address_map')) ?? {}).filter(
@@ -138,7 +138,7 @@ function listActionItems(context: ClusterContext, planned: readonly PlannedObjec
   ].map((title) => title.slice(0, 200));
 }
 
-export async function handOverCluster(context: ClusterContext): Promise<SiteHandover> {
+export async function handOverCluster(context: RebuildContext): Promise<SiteHandover> {
   const { store, system, clock } = context;
   // The cutover comes next, and the run may end before it updates the system file.
   if (context.isLive) store.recordRebuilt(system.system, clock.now(), await new Cluster(context).id());
@@ -156,9 +156,9 @@ export async function handOverCluster(context: ClusterContext): Promise<SiteHand
   return { dns: listDnsRecords(sites), paused, kept, action_items };
 }
 
-export async function moveCluster(context: ClusterContext): Promise<SiteMove | string> {
-  const { args, values, defaults, settings } = context;
-  const { context: name, namespace, kubeconfig = '' } = args;
+export async function moveCluster(context: RebuildContext): Promise<SiteMove | string> {
+  const { kube, values, defaults, settings } = context;
+  const { context: name, namespace, kubeconfig = '' } = kube;
   const runtime = namespaceOf(context.snapshot());
   const ofDatabases = outsideDatabasesOf(context).flatMap(({ holder, field, login }) => {
     const host = values[addressCapture(holder)];

@@ -1,13 +1,14 @@
 /** Holds back the objects that a system works without, if the cluster has no API for them. */
 import { hash } from 'node:crypto';
 import { definitionId, isMonitoring, nameOfId, typeOfId } from '../../../../contract/cluster-needs.ts';
-import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import type { ApiResource } from '../../../snapshots/store/kubectl.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { groupOfResource } from '../read/cluster-resources.ts';
-import { Cluster, type ClusterContext, findResource } from './cluster.ts';
+import { Cluster, findResource } from './cluster.ts';
 import { nameOf } from './objects.ts';
 import type { Entry, PhasedEntry } from './phases.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
 
 export interface Apis {
   resources: readonly ApiResource[];
@@ -46,7 +47,7 @@ const holdBack = <T extends PhasedEntry>(planned: readonly T[], isHeld: (one: T)
   planned.map((one) => (canWait(one) && isHeld(one) ? { ...one, phase: 'held' } : one));
 
 export async function holdBackUnserved<T extends PhasedEntry>(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly T[],
 ): Promise<T[]> {
   if (!planned.some(canWait)) return [...planned];
@@ -60,7 +61,7 @@ export async function holdBackUnserved<T extends PhasedEntry>(
  * @throws EngineError `bad`
  */
 export async function withHeldBack<T extends PhasedEntry>(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly T[],
 ): Promise<T[]> {
   if (!planned.some(canWait)) return [...planned];

@@ -2,18 +2,19 @@
 import { gzipSync } from 'node:zlib';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { type HelmRecord, readNamespace } from '../../../snapshots/store/kubernetes-files.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { type Fields, mapTexts } from './objects.ts';
 import { classMapOf, localiser } from './planned-objects.ts';
 import { findImageId, renameInValue } from './image-references.ts';
 import { nameInCluster } from './images.ts';
 import { parseRegistry } from './registry.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** Charts have no standard for these values, but most use one of these names. */
 const CLASS_VALUES = { storage: /^storageClass(?:Name)?$/u, ingress: /^(?:ingressClass(?:Name)?|className)$/u };
 
-function withNewClasses(value: unknown, context: ClusterContext, key = ''): unknown {
+function withNewClasses(value: unknown, context: RebuildContext, key = ''): unknown {
   if (isRecord(value))
     return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, withNewClasses(one, context, name)]));
   const what = (['storage', 'ingress'] as const).find((one) => CLASS_VALUES[one].test(key));
@@ -33,9 +34,9 @@ function replaceField(manifest: string, field: string, replace: (old: string) =>
 }
 
 /** A rollback applies the stored manifest, so that needs the names of the new site. */
-function adaptDocument(context: ClusterContext, document: string): string {
+function adaptDocument(context: RebuildContext, document: string): string {
   const { namespace } = namespaceOf(context.snapshot());
-  let text = replaceField(document, 'namespace', (old) => (old === namespace ? context.args.namespace : old));
+  let text = replaceField(document, 'namespace', (old) => (old === namespace ? context.kube.namespace : old));
   // A Job's template is immutable, and a finished Job keeps its own.
   if (/^kind: ["']?Job\b/mu.test(text)) return text;
   for (const what of ['storage', 'ingress'] as const)
@@ -50,7 +51,7 @@ function adaptDocument(context: ClusterContext, document: string): string {
   });
 }
 
-export function secretOfRecord(context: ClusterContext, record: HelmRecord, status: string): Fields {
+export function secretOfRecord(context: RebuildContext, record: HelmRecord, status: string): Fields {
   const { name, version } = record;
   const { namespace } = new Cluster(context);
   const localise = localiser(context);
@@ -78,14 +79,14 @@ export function secretOfRecord(context: ClusterContext, record: HelmRecord, stat
   };
 }
 
-export async function releaseSecrets(context: ClusterContext): Promise<Fields[]> {
+export async function releaseSecrets(context: RebuildContext): Promise<Fields[]> {
   return readNamespace(namespaceOf(context.snapshot()), await context.open()).releases.map((one) =>
     secretOfRecord(context, one.record, 'deployed'),
   );
 }
 
 /** Helm takes the highest revision as the current one. */
-export async function findLaterRevisions(context: ClusterContext): Promise<string[]> {
+export async function findLaterRevisions(context: RebuildContext): Promise<string[]> {
   const { releases } = namespaceOf(context.snapshot());
   if (releases.length === 0) return [];
   const { stdout } = await new Cluster(context).ask(['get', 'secrets', '--selector=owner=helm', '--output=name']);

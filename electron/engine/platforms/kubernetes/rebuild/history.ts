@@ -4,14 +4,15 @@ import { KubernetesObject, readNamespace } from '../../../snapshots/store/kubern
 import { asFinished, FINISHED_MARK, isLastingJob, stopFieldOf } from '../finished-jobs.ts';
 import { decodeRecord } from '../read/helm-releases.ts';
 import { apply } from './apply.ts';
-import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { secretOfRecord } from './helm-records.ts';
 import { renamedRegistries } from './images.ts';
 import { type Fields, idOf, nameOf, withTexts } from './objects.ts';
 import { isNamedIn, listHoldBack } from './phases.ts';
 import { adaptNamespace, listRenderedOnly, localiser } from './planned-objects.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
-async function listStored(context: ClusterContext): Promise<KubernetesObject[]> {
+async function listStored(context: RebuildContext): Promise<KubernetesObject[]> {
   const opened = await context.open();
   const { history } = opened.values;
   if (history !== undefined) return history.flatMap((one) => KubernetesObject.safeParse(one).data ?? []);
@@ -21,7 +22,7 @@ async function listStored(context: ClusterContext): Promise<KubernetesObject[]> 
 }
 
 /** A Job keeps its image names, because it pulls nothing, and its template must match its manifest. */
-export async function planHistory(context: ClusterContext): Promise<Fields[]> {
+export async function planHistory(context: RebuildContext): Promise<Fields[]> {
   const unwanted = [...listHoldBack(context), ...Object.keys(context.settings.exclude ?? {})];
   const stored = (await listStored(context)).filter((one) => !isNamedIn(unwanted, { id: idOf(one) }));
   return stored.flatMap((object): Fields[] => {
@@ -37,36 +38,36 @@ export async function planHistory(context: ClusterContext): Promise<Fields[]> {
 }
 
 /** A namespace that is rebuilt in place keeps its own history. */
-export async function listMissingHistory(context: ClusterContext): Promise<Fields[]> {
+export async function listMissingHistory(context: RebuildContext): Promise<Fields[]> {
   const planned = await planHistory(context);
   const existing = (await new Cluster(context).get(planned.map(idOf))).map(idOf);
   return planned.filter((one) => !existing.includes(idOf(one)));
 }
 
-async function findRecreatedJobs(context: ClusterContext): Promise<Fields[]> {
+async function findRecreatedJobs(context: RebuildContext): Promise<Fields[]> {
   const ids = (await listStored(context)).filter(isLastingJob).map(idOf);
   const found = await new Cluster(context).get(ids);
   return found.filter((job) => stopFieldOf(job) !== null);
 }
 
 /** Without a second owner, the team's next `kubectl apply --server-side` would remove the field that stops a Job. */
-export const keepJobsFinished: ClusterTask = async (context) => {
+export async function keepJobsFinished(context: RebuildContext): Promise<void> {
   const jobs = await findRecreatedJobs(context);
-  await apply(
-    context,
-    jobs.map((job) => ({
-      apiVersion: 'batch/v1',
-      kind: 'Job',
-      metadata: { name: nameOf(job), annotations: { [FINISHED_MARK]: 'true' } },
-      spec: stopFieldOf(job),
-    })),
-  );
+  if (jobs.length === 0) return;
+  await context.begin('Keep the finished Jobs from running again');
+  const stopped = jobs.map((job) => ({
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name: nameOf(job), annotations: { [FINISHED_MARK]: 'true' } },
+    spec: stopFieldOf(job),
+  }));
+  // kubectl's own validation refuses a partial object in a list.
+  await apply(context, stopped, '--field-manager=blackstart', '--validate=false');
   for (const job of jobs) context.print(`${idOf(job)} had finished in production, and does not run again.`);
-  return {};
-};
+}
 
 /** Returns the action items for the Jobs that can fail the next deployment. */
-export async function describeFinishedJobs(context: ClusterContext): Promise<string[]> {
+export async function describeFinishedJobs(context: RebuildContext): Promise<string[]> {
   const jobs = await findRecreatedJobs(context);
   const isRenamed = renamedRegistries(context).length > 0;
   const ids = jobs.filter((job) => isRenamed || 'suspend' in { ...stopFieldOf(job) }).map(idOf);

@@ -2,13 +2,13 @@
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { hasVersion, parseImageName, qualifyImageName } from '../../../snapshots/store/image-name.ts';
 import { containersOf, imageVolumesOf } from '../pod-spec.ts';
 import { nameInCluster } from './images.ts';
 import { type Fields, fieldsAt } from './objects.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
-type Naming = Pick<TaskContext, 'values' | 'snapshot'>;
+type Naming = Pick<RebuildContext, 'values' | 'snapshot'>;
 
 /** The name is the whole value, or that of a flag. */
 const VALUE = /^(--[\w.-]+=)?(\S+)(\n?)$/u;

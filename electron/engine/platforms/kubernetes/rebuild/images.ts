@@ -13,16 +13,20 @@ import { incomingFolder } from '../../../snapshots/store/paths.ts';
 import { writeSkopeoFolder } from '../../../snapshots/store/registry-form.ts';
 import type { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { CLAIM_PROGRAMS, findToolImage, PROBE_PROGRAMS } from '../../../snapshots/store/tool-image.ts';
-import { nulSeparated, type Runner, type TaskContext } from '../../../rebuild/task.ts';
 import { listDatabasePods } from './database-pods.ts';
 import type { Fields } from './objects.ts';
 import { askDigest, ownTag, parseRegistry, type Registry, repositoryOf, shortId, tlsOption } from './registry.ts';
 import { requestedAddress, serveImages } from './serve-images.ts';
 import { namesOf } from '../../../snapshots/image-server/served-images.ts';
 import { recordRebuiltImages } from '../../../snapshots/store/rebuilt-images.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import type { ClusterContext } from './cluster.ts';
 import { howToAddImage } from '../../../../contract/setup-commands.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { listServerTargets } from '../../../rebuild/database-servers.ts';
+import { restoredTargetOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+
+/** A signature policy decides what may run. Here images are only copied, by their digest. */
+const PUSH = ['skopeo', '--insecure-policy', 'copy', '--quiet', '--all', '--preserve-digests', '--retry-times=2'];
 
 export const NO_TOOL_IMAGE = {
   text: `No image in the snapshot has ${CLAIM_PROGRAMS.join(', ')}, which a restore into a claim needs.`,
@@ -41,8 +45,8 @@ export const findClaimImage = (store: SnapshotStore, snapshot: Snapshot): Promis
 
 /** A move to a permanent registry needs no more of a run than this. */
 export type ImageContext = Pick<
-  ClusterContext,
-  'args' | 'values' | 'store' | 'snapshot' | 'run' | 'print' | 'env' | 'clock' | 'signal'
+  RebuildContext,
+  'kube' | 'values' | 'store' | 'snapshot' | 'host' | 'print' | 'env' | 'clock' | 'signal'
 >;
 
 /** Returns the smallest image of each registry of the old site. */
@@ -57,7 +61,7 @@ export function samplesOf({ images }: Snapshot): { id: string; name: ImageName }
  * Returns the registry that the operator named, or else this laptop's image server.
  * @throws EngineError `usage`
  */
-export function registryOf({ values }: Pick<TaskContext, 'values'>): Registry {
+export function registryOf({ values }: Pick<RebuildContext, 'values'>): Registry {
   const registry = parseRegistry(readValue(values, 'registry')) ?? parseRegistry(readValue(values, 'image_server'));
   if (registry !== null) return registry;
   throw new EngineError('usage', 'The parameter registry is missing or invalid.', {
@@ -65,13 +69,19 @@ export function registryOf({ values }: Pick<TaskContext, 'values'>): Registry {
   });
 }
 
-export const pushImages: Runner<'cluster-push'> = async (context) => {
-  const { args, values, store, system, print } = context;
+/** Returns the workloads whose databases are restored. */
+export const listDatabaseWorkloads = (context: RebuildContext): string[] =>
+  listServerTargets(context)
+    .flatMap(({ name }) => restoredTargetOf(context.system, name)?.server ?? [])
+    .map(context.fill);
+
+export async function pushImages(context: RebuildContext, which: 'database' | 'others'): Promise<void> {
+  const { values, store, system, print } = context;
   const snapshot = context.snapshot();
-  const isFirst = args.which === 'database';
+  const isFirst = which === 'database';
   const tool =
     isFirst && hasClaims(system) ? (await findClaimImage(store, snapshot))?.id : findValue(values, 'tool_image');
-  const servers = args.servers.split(' ');
+  const servers = listDatabaseWorkloads(context);
   const ofServers = snapshot.workloads.filter(({ name }) => servers.includes(name)).flatMap(imagesOf);
   const probe =
     isFirst && !context.isLive
@@ -84,13 +94,10 @@ export const pushImages: Runner<'cluster-push'> = async (context) => {
   if (served !== null) print(`This laptop serves the images on ${served.address}, so nothing is pushed.`);
   const pinned = served?.pinned ?? (await pushAll(context, images));
   if (context.isLive) recordRebuiltImages(store.dataDir, snapshot, context.clock.now());
-  return {
-    captures: {
-      [`pinned_${args.which}`]: pinned.join(' '),
-      ...(isFirst ? { tool_image: tool ?? '', probe_image: probe ?? '', image_server: served?.address ?? '' } : {}),
-    },
-  };
-};
+  context.capture({ [`pinned_${which}`]: pinned.join(' ') });
+  if (isFirst)
+    context.capture({ tool_image: tool ?? '', probe_image: probe ?? '', image_server: served?.address ?? '' });
+}
 
 /**
  * @returns The short ids of the images that must be pulled by their digest.
@@ -135,7 +142,7 @@ async function findTargets(context: ImageContext, registry: Registry, image: Sna
 }
 
 function push(
-  { store, snapshot, run }: ImageContext,
+  { store, snapshot, host }: ImageContext,
   registry: Registry,
   { id }: SnapshotImage,
   targets: readonly string[],
@@ -144,9 +151,8 @@ function push(
     const folder = join(parent, 'image');
     writeSkopeoFolder(store.images, snapshot(), id, folder);
     for (const target of targets) {
-      const { ok, error } = await run(
-        nulSeparated([...tlsOption(registry, '--dest-tls-verify'), `dir:${folder}`, `docker://${target}`]),
-      );
+      const args = [...tlsOption(registry, '--dest-tls-verify'), `dir:${folder}`, `docker://${target}`];
+      const { ok, error } = await host.try([...PUSH, ...args]);
       if (!ok) return error;
     }
     return null;
@@ -163,10 +169,10 @@ export function imageIdOf({ workloads, images }: Snapshot, workload: string, con
 
 const wordsOf = (...texts: (string | undefined)[]): string[] => texts.flatMap((text) => text?.match(/\S+/gu) ?? []);
 
-export const renamedRegistries = ({ values }: Pick<TaskContext, 'values'>): string[] =>
+export const renamedRegistries = ({ values }: Pick<RebuildContext, 'values'>): string[] =>
   wordsOf(findValue(values, 'renamed_registries'));
 
-export function nameInCluster(context: Pick<TaskContext, 'values'>, name: string, id: string): string {
+export function nameInCluster(context: Pick<RebuildContext, 'values'>, name: string, id: string): string {
   const parsed = parseImageName(name);
   if (parsed === null) return name;
   if (renamedRegistries(context).includes(parsed.registry)) return `${repositoryOf(registryOf(context), parsed)}@${id}`;

@@ -28,6 +28,7 @@ import { judgeApis, judgeHoldBack, judgeMissingObject, judgePresence, judgeUnrea
 import { hasApi } from './held-back.ts';
 import { listActive } from './old-cluster.ts';
 import { checkIdentities } from './workload-identities.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** Other kinds, such as the service account `default`, also exist in an empty namespace. */
 const SIGNS_OF_SYSTEM =
@@ -84,7 +85,7 @@ export function judgeNodes({ images }: Snapshot, nodes: readonly Fields[] | null
 }
 
 export async function inspectCluster(request: CheckRequest, files: SnapshotFiles): Promise<TargetReport> {
-  const { snapshot, system, args, env, isLive } = request;
+  const { snapshot, system, values, env, isLive } = request;
   const pushers = requestedAddress(request) === null ? ['skopeo'] : [];
   const programs = [
     'kubectl',
@@ -92,7 +93,7 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
     ...(listDirectChecks(system).some((check) => 'http' in check) ? ['curl'] : []),
   ];
   const lacking = programs.filter((name) => findProgramPath(name, env) === null);
-  const map = parseHostMap(args.addresses);
+  const map = parseHostMap(readValue(values, 'addresses'));
   const [cluster, registry, servers, tool] = await Promise.all([
     lacking.includes('kubectl') ? null : checkCluster(request, files),
     lacking.includes('skopeo') ? [] : checkImageSource(request),
@@ -141,7 +142,7 @@ export async function inspectCluster(request: CheckRequest, files: SnapshotFiles
 }
 
 async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
-  const { snapshot, args, isLive } = request;
+  const { snapshot, values, isLive } = request;
   const cluster = new Cluster(request);
   const runtime = namespaceOf(snapshot);
   // Anyone may read the version, so only the second request tests the login.
@@ -190,14 +191,22 @@ async function checkCluster(request: CheckRequest, files: SnapshotFiles) {
           .map(({ content }): Fields => content);
   const needed = {
     storage:
-      objects === null ? runtime.needs.storage_classes : listStorageClasses(objects, storage, args.storage_classes),
+      objects === null
+        ? runtime.needs.storage_classes
+        : listStorageClasses(objects, storage, readValue(values, 'storage_classes')),
     ingress:
       objects?.filter(({ kind }) => kind === 'Ingress').map(ingressClassOf) ??
       (isLive ? runtime.needs.ingress_classes : []),
   };
   const providers = findProviders(request.store, snapshot);
   const choose = (what: 'storage' | 'ingress', offered: readonly Fields[] | null) =>
-    chooseClasses(what, needed[what], withComing(`${what}class`, offered, coming), args[`${what}_classes`], providers);
+    chooseClasses(
+      what,
+      needed[what],
+      withComing(`${what}class`, offered, coming),
+      readValue(values, `${what}_classes`),
+      providers,
+    );
   const ofStorage = choose('storage', storage);
   const ofIngress = choose('ingress', ingress);
   const apis = { resources, coming, versions: versions.stdout.split('\n') };

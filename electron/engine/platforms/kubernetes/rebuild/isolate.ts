@@ -7,10 +7,9 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { IS_ISOLATED } from '../../../../contract/rebuild.ts';
 import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseImageName } from '../../../snapshots/store/image-name.ts';
-import { waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
-import { Cluster, type ClusterContext, type ClusterTask } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { registryOf } from './images.ts';
 import { describePod, type Fields, fieldsAt, recordsAt, statusesOf } from './objects.ts';
 import { LOGIN_SECRET } from './planned-objects.ts';
@@ -23,9 +22,11 @@ import { CONTROLLER_LABEL } from './sandbox-controller.ts';
 import { isIP } from 'node:net';
 import { NAME_LABEL } from './namespace-renamer.ts';
 import { waitForImageServer } from './wait-for-nodes.ts';
-import { controllersOf } from '../steps/controllers.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { howToAddImage } from '../../../../contract/setup-commands.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { controllersOf } from '../controllers.ts';
 
 const PROBE_SECONDS = 600;
 /** A policy takes a moment to reach the nodes. */
@@ -79,7 +80,7 @@ function controllerPolicy(api: readonly Fields[]): Fields {
   });
 }
 
-export const isolateNamespace: ClusterTask = async (context) => {
+export async function isolateNamespace(context: RebuildContext): Promise<void> {
   const cluster = new Cluster(context);
   const snapshot = context.snapshot();
   const registry = registryOf(context);
@@ -111,16 +112,16 @@ export const isolateNamespace: ClusterTask = async (context) => {
     if (!(await connects()) && !(await connects())) {
       context.print(`The namespace ${cluster.namespace} is isolated: a test pod can no longer connect out of it.`);
       if (controllersOf(snapshot).length > 0) await admitController(context, connects);
-      return { captures: { [IS_ISOLATED]: 'true' } };
+      return context.capture({ [IS_ISOLATED]: 'true' });
     }
   throw refuseSandbox(
     'It does not enforce NetworkPolicy, so the application could reach production. No secret was copied.',
     'Use a cluster whose network plugin enforces it, such as Calico or Cilium.',
   );
-};
+}
 
 /** Without the API server, a sound controller would serve no route, and its clients would take the blame. */
-async function admitController(context: ClusterContext, connects: (labels: Fields) => Promise<boolean>): Promise<void> {
+async function admitController(context: RebuildContext, connects: (labels: Fields) => Promise<boolean>): Promise<void> {
   const api = await new Cluster(context).get(
     ['service/kubernetes', 'endpointslice/kubernetes'],
     ['--namespace=default'],
@@ -134,7 +135,7 @@ async function admitController(context: ClusterContext, connects: (labels: Field
 }
 
 /** @throws EngineError `bad` if the pod gives no answer */
-async function runProbe(context: ClusterContext, image: string, spec: Fields, labels: Fields): Promise<boolean> {
+async function runProbe(context: RebuildContext, image: string, spec: Fields, labels: Fields): Promise<boolean> {
   const name = `blackstart-probe-${randomBytes(3).toString('hex')}`;
   const limits = await readLimits(new Cluster(context));
   const probe = testPod(name, image, spec, limits, ['sh', '-c', CONNECT]);

@@ -7,9 +7,10 @@ import type { PausedJob } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { isKarpenter } from '../../../snapshots/store/acting-controllers.ts';
 import { containersOf } from '../pod-spec.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { recordsAt } from './objects.ts';
 import type { PlannedObject } from './phases.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 const CLUSTER_NAME = 'CLUSTER_NAME';
 const NAME_PATH = `{.spec.template.spec.containers[*].env[?(@.name=="${CLUSTER_NAME}")].value}`;
@@ -17,7 +18,7 @@ const KARPENTER_CAUTION = `With production's cluster name, Karpenter terminates 
 
 /** Returns the job unchanged unless it is Karpenter on another cluster than production. */
 export async function guardKarpenter(
-  context: ClusterContext,
+  context: RebuildContext,
   { id, content }: PlannedObject,
   job: PausedJob,
 ): Promise<PausedJob> {

@@ -2,11 +2,12 @@
 import { hash } from 'node:crypto';
 import type { KeptItem } from '../../../../contract/rebuild.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
-import { KEPT_MARK } from '../steps/cluster-access.ts';
 import { apply } from './apply.ts';
-import { Cluster, type ClusterContext } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { findLaterRevisions } from './helm-records.ts';
 import { type Fields, idOf } from './objects.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { KEPT_MARK } from '../own-marks.ts';
 
 const isSecretOrConfigMap = (id: string): boolean => /^(?:secret|configmap)\//u.test(id);
 
@@ -51,7 +52,7 @@ const labelOf = (system: string): string => system.slice(0, 63).replace(/[^a-z0-
  * Later Helm revisions are kept too, because the rebuild deletes them with the values that they hold.
  * @throws EngineError `bad`
  */
-export async function keepReplacedObjects(context: ClusterContext, planned: readonly Fields[]): Promise<void> {
+export async function keepReplacedObjects(context: RebuildContext, planned: readonly Fields[]): Promise<void> {
   if (!context.isLive) return;
   const replacements = new Map(planned.map((one) => [idOf(one), one]));
   const deleted = (await findLaterRevisions(context)).map((name) => `secret/${name}`);
@@ -64,7 +65,7 @@ export async function keepReplacedObjects(context: ClusterContext, planned: read
 }
 
 /** @throws EngineError `bad` */
-export async function listKeptObjects(context: ClusterContext): Promise<KeptItem[]> {
+export async function listKeptObjects(context: RebuildContext): Promise<KeptItem[]> {
   const selector = `--selector=${KEPT_MARK}=${labelOf(context.system.system)}`;
   const copies = await new Cluster(context).get(['secrets'], [selector]);
   return copies.map((one) => ({ original: textAt(one, 'metadata', 'annotations', KEPT_MARK) ?? '', copy: idOf(one) }));

@@ -3,10 +3,6 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { parseJson } from '../../../base/platform/attempt.ts';
-import { type TaskContext, waitUntil } from '../../../rebuild/task.ts';
-import { APPLY, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
-import { PUSH } from '../steps/cluster-target.ts';
-import { controllersOf } from '../steps/controllers.ts';
 import { askLocally } from '../../../snapshots/store/kubectl.ts';
 import { containersOf, podSpecOf } from '../pod-spec.ts';
 import { Cluster } from './cluster.ts';
@@ -18,8 +14,12 @@ import { checkRegistry } from './registry.ts';
 import { findPullNames } from './test-pulls.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { isStuck, podsOf } from './wait-for-pods.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { stopFieldOf } from '../finished-jobs.ts';
+import { Host } from '../../../rebuild/host.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { controllersOf } from '../controllers.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
 
 const WORKLOADS = 'deployments,statefulsets,daemonsets,cronjobs';
 const ROUTES = ['ingresses', 'ingressroutes.traefik.io', 'httproutes.gateway.networking.k8s.io'];
@@ -30,24 +30,24 @@ const SETTLE_SECONDS = 10;
 /** This annotation holds a Deployment's own strategy during a move, so that a later attempt can restore it too. */
 const OWN_STRATEGY = 'blackstart/strategy';
 
-type MoveContext = Omit<ImageContext, 'run'>;
+type MoveContext = Omit<ImageContext, 'host'>;
 
 const refuse = (text: string, hint = 'Fix the cause, then move the images again.'): EngineError =>
   new EngineError('bad', text, { hint });
 
-function runnerOf({ laptop }: Cluster, argv: readonly string[]): TaskContext['run'] {
-  return async (stdin) => {
+function hostOf(cluster: Cluster): Host {
+  return new Host(async ({ argv: [program = '', ...args], input: stdin }) => {
+    const argv = program === 'kubectl' ? cluster.argv(args) : [program, ...args];
     const input = stdin !== undefined && 'bytes' in stdin ? Buffer.from(stdin.bytes).toString() : '';
-    const { stdout, stderr, problem } = await askLocally(laptop, argv, { input, timeoutMs: COMMAND_MS });
+    const { stdout, stderr, problem } = await askLocally(cluster.laptop, argv, { input, timeoutMs: COMMAND_MS });
     return {
       ok: problem === null,
       isStarted: true,
-      hostKey: undefined,
       stdout,
       stderr,
       error: toSentence(`The command failed: ${problem}`),
     };
-  };
+  });
 }
 
 /** Edits the object, and returns true if it still depended on this laptop. An image that was deployed since is kept. */
@@ -198,11 +198,12 @@ export async function moveImages(given: MoveContext): Promise<string> {
   if (fix !== null) throw refuse(text, fix);
   const { address } = registryOf(given);
   const workloads = await cluster.get([WORKLOADS]);
-  const pinned = await pushAll({ ...given, run: runnerOf(cluster, ['xargs', '-0', ...PUSH]) }, given.snapshot().images);
+  const sending = { ...given, host: hostOf(cluster) };
+  const pinned = await pushAll(sending, given.snapshot().images);
   const specs = workloads.map(podSpecOf);
   const secrets = specs.flatMap((spec) => recordsAt(spec, 'imagePullSecrets')).map(({ name }) => String(name));
   const names = await findPullNames(
-    { ...given, run: runnerOf(cluster, cluster.argv(APPLY.slice(1))) },
+    sending,
     [...new Set(secrets)].filter((name) => name !== LOGIN_SECRET),
     specs.flatMap((spec) => recordsAt(spec, 'tolerations')),
   );

@@ -4,9 +4,10 @@ import { entriesAt, listAt } from '../../../base/files/foreign-yaml.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
-import { type ClusterContext, namespaceOf } from './cluster.ts';
+import { namespaceOf } from './cluster.ts';
 import { renamedNamespaces } from './neighbours.ts';
 import { type Fields, fieldsAt } from './objects.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 export const NAME_LABEL = 'kubernetes.io/metadata.name';
 /** Their keys are the user's own words. */
@@ -22,7 +23,7 @@ export class NamespaceRenamer {
   /** Ordinary text can look like these forms, so they are only replaced if they name a stored object. */
   readonly #references = new Map<string, string>();
 
-  constructor(context: ClusterContext) {
+  constructor(context: RebuildContext) {
     const { store } = context;
     const own = context.snapshot();
     this.#namespaces = renamedNamespaces(context);

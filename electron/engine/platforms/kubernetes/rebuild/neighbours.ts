@@ -2,10 +2,10 @@
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import { parseHostMap } from '../../../rebuild/addresses.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { sandboxName } from '../../../runbooks/system-file/resolved-targets.ts';
-import { type ClusterContext, namespaceOf } from './cluster.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { namespaceOf } from './cluster.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const Neighbour = z.object({
   system: z.string(),
@@ -19,13 +19,13 @@ const Neighbour = z.object({
 export type Neighbour = z.infer<typeof Neighbour>;
 
 /** Returns the dependencies and the dependents of a system in a joint rehearsal. */
-export function neighboursOf({ values, settings }: Pick<TaskContext, 'values' | 'settings'>): Neighbour[] {
+export function neighboursOf({ values, settings }: Pick<RebuildContext, 'values' | 'settings'>): Neighbour[] {
   const text = values[`scratch.${sandboxName(settings.on)}.neighbours`] ?? '';
   return z.array(Neighbour).safeParse(parseJson(text)).data ?? [];
 }
 
 /** In a live rebuild, the parameter addresses names each other namespace that was renamed, as in db.svc=db-2.svc. */
-export function renamedNamespaces(context: ClusterContext): Map<string, string> {
+export function renamedNamespaces(context: RebuildContext): Map<string, string> {
   const own = namespaceOf(context.snapshot()).namespace;
   const names = new Map<string, string>();
   for (const pair of Object.entries(parseHostMap(readValue(context.values, 'address_map')) ?? {})) {
@@ -33,6 +33,6 @@ export function renamedNamespaces(context: ClusterContext): Map<string, string> 
     if (old !== undefined && now !== undefined) names.set(old, now);
   }
   for (const { old, now } of neighboursOf(context)) names.set(old, now);
-  names.set(own, context.args.namespace);
+  names.set(own, context.kube.namespace);
   return new Map([...names].filter(([old, now]) => old !== now));
 }

@@ -1,10 +1,11 @@
 /** Reads the entrances of a rebuilt namespace. */
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { type Entrances, findEntrances, hasPort, isExposed, listSurroundings } from './entrances.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** @param ids The routes. Without any, users connect to a Service of the namespace itself. */
 export async function readEntrances(
-  context: ClusterContext,
+  context: RebuildContext,
   ids: readonly string[],
   port: number,
 ): Promise<Entrances[]> {

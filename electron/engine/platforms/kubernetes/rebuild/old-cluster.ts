@@ -18,7 +18,7 @@ function openOldCluster({ system, settings, defaults, env, signal }: ProbeReques
   const context = fill(place.kubernetes);
   const namespace = fill(place.namespace);
   const kubeconfig = fill(place.kubeconfig);
-  return new Cluster({ env, signal, args: { context, namespace, kubeconfig, kubeconfigs: kubeconfig } });
+  return new Cluster({ env, signal, kube: { context, namespace, kubeconfig, kubeconfigs: kubeconfig } });
 }
 
 /** A database does nothing without its clients, and its data may be needed later. */

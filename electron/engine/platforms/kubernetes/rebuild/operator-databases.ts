@@ -9,24 +9,27 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import { textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
 import { parentNameOf } from '../../../runbooks/system-file/targets/parent-name.ts';
-import { RECORD_COUNT } from '../steps/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { operatorOf } from '../../../snapshots/store/database-operators.ts';
-import { serverOfTask, isRestoredByOthers } from '../../../rebuild/database-tasks.ts';
-import { resultOf, type Runner, type TaskContext } from '../../../rebuild/task.ts';
-import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt, removeFields } from './objects.ts';
 import { applyHeld, heldSecret, printHeld } from './paused.ts';
 import { classMapOf, inPhase, planObjects } from './planned-objects.ts';
 import type { PlannedObject } from './phases.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { engineOfServer } from '../../../databases/registry.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { isRestoredByOthers, serverOfTarget } from '../../../rebuild/database-servers.ts';
+import { failWith, RebuildProblem } from '../../../rebuild/host.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import type { ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
+import { RECORD_COUNT } from '../own-marks.ts';
 
 const BARMAN_PLUGIN = 'barman-cloud.cloudnative-pg.io';
 
 const isCloudNativePg = ({ id }: PlannedObject): boolean => id.startsWith('cluster.postgresql.cnpg.io/');
 
 /** Returns the run's point in time, or an empty string. PostgreSQL's configuration does not accept the suffix Z. */
-function targetTimeOf({ values }: TaskContext): string {
+function targetTimeOf({ values }: RebuildContext): string {
   const at = Date.parse(readValue(values, RECOVERY_TIME));
   return Number.isNaN(at) ? '' : new Date(at).toISOString().replace('T', ' ').replace('Z', '+00');
 }
@@ -80,7 +83,7 @@ const askForCount = ({ commandLine }: Cluster, id: string): string =>
   `Blackstart cannot query ${id}. Count its restored records with its own client, then run: ${commandLine} annotate --overwrite ${shellWord(id)} ${RECORD_COUNT}=COUNT`;
 
 export function prepareOperatorDatabases(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
 ): { secrets: Fields[]; instructions: string } {
   const cluster = new Cluster(context);
@@ -116,7 +119,7 @@ export function prepareOperatorDatabases(
 }
 
 /** `requireData` only queries the targets that are reached through a pod. */
-function listQueried({ snapshot, system }: TaskContext): (string | undefined)[] {
+function listQueried({ snapshot, system }: RebuildContext): (string | undefined)[] {
   const { places = {} } = system;
   return Object.entries(places).flatMap(([name, place]) => {
     const parent = places[parentNameOf(place) ?? ''];
@@ -125,7 +128,7 @@ function listQueried({ snapshot, system }: TaskContext): (string | undefined)[] 
 }
 
 /** Returns the problem, or null. The count is on the object, so a database that is created again has none. */
-function judgeCount(context: ClusterContext, id: string, object: Fields): string | null {
+function judgeCount(context: RebuildContext, id: string, object: Fields): string | null {
   const count = textAt(object, 'metadata', 'annotations', RECORD_COUNT) ?? '';
   if (!/^\d+$/u.test(count)) return `${id} may be empty. ${askForCount(new Cluster(context), id)}`;
   if (Number(count) === 0) return describeEmpty(id);
@@ -136,7 +139,7 @@ function judgeCount(context: ClusterContext, id: string, object: Fields): string
 const describeEmpty = (id: string): string =>
   `The database on ${id} is empty, so it has not been recovered. Delete ${id}, create it from its backups, then retry.`;
 
-async function judgeDatabase(context: ClusterContext, id: string): Promise<string | null> {
+async function judgeDatabase(context: RebuildContext, id: string): Promise<string | null> {
   if (!context.isLive) return `An operator manages ${id}, so a sandbox cannot run it. Test it with a live rebuild.`;
   const [object] = (await new Cluster(context).tryGet([id])) ?? [];
   if (object === undefined)
@@ -148,7 +151,7 @@ async function judgeDatabase(context: ClusterContext, id: string): Promise<strin
 }
 
 /** Returns the problem, or null. The operator would start its data store on the empty claim, and report it as healthy. */
-function judgeClaims({ snapshot, system, settings }: TaskContext): string | null {
+function judgeClaims({ snapshot, system, settings }: RebuildContext): string | null {
   const restored = Object.values(system.places ?? {}).flatMap((place) =>
     typeof place === 'object' && 'volume' in place ? place.volume : [],
   );
@@ -161,24 +164,24 @@ function judgeClaims({ snapshot, system, settings }: TaskContext): string | null
     : `${empty.id} would start empty, because its claim ${empty.claim} is not restored. Add a backup for it. If it is only a cache, list volume:${empty.claim} under Exclusions in the system’s settings.`;
 }
 
-export const requireOperatorDatabases: ClusterTask = async (context) => {
+export async function requireOperatorDatabases(context: RebuildContext): Promise<void> {
   const stored = namespaceOf(context.snapshot()).operator_databases;
   const all = [...stored, ...inPhase(await planObjects(context), 'database')];
   for (const id of new Set(all.map((one) => one.id))) {
-    const problem = Object.hasOwn(context.settings.exclude ?? {}, id) ? null : await judgeDatabase(context, id);
-    if (problem !== null) return { problem };
+    if (!Object.hasOwn(context.settings.exclude ?? {}, id)) failWith(await judgeDatabase(context, id));
   }
-  const problem = context.isLive ? judgeClaims(context) : null;
-  return problem === null ? {} : { problem };
-};
+  if (context.isLive) failWith(judgeClaims(context));
+}
 
-export const requireData: Runner<'cluster-filled'> = async (context) => {
-  const server = serverOfTask(context);
-  if (server === undefined || !isRestoredByOthers(context, server)) return {};
-  const result = await context.run();
-  if (!result.ok || Number(result.stdout.trim()) > 0) return resultOf(result);
-  if (server.placement === 'operator') return { problem: describeEmpty(server.id) };
-  return {
-    problem: `The database on the server that replaces ${server.id} is empty. Restore its snapshot, then retry.`,
-  };
-};
+/** An operator or a provider reports an empty database as healthy. */
+export async function requireData(context: RebuildContext, place: ResolvedTarget): Promise<void> {
+  const server = serverOfTarget(context, place.name);
+  if (server === undefined || !isRestoredByOthers(context, server)) return;
+  const count = place.behaviour.ask?.([engineOfServer(server).sql?.catalog?.countFilled ?? []].flat()) ?? [];
+  const { stdout } = await context.reach(place).run(`Verify that ${place.name} is not empty`, count);
+  if (Number(stdout.trim()) > 0) return;
+  if (server.placement === 'operator') throw new RebuildProblem(describeEmpty(server.id));
+  throw new RebuildProblem(
+    `The database on the server that replaces ${server.id} is empty. Restore its snapshot, then retry.`,
+  );
+}

@@ -21,17 +21,19 @@ import {
 import { type AddressMap, formatAddressMap, parseHostMap } from '../../../rebuild/addresses.ts';
 import { failed, passed, warning } from '../../../rebuild/findings.ts';
 import type { CheckRequest, TargetReport } from '../../../rebuild/platform.ts';
-import type { Runner, TaskContext } from '../../../rebuild/task.ts';
 import { engineOf, engineOfServer } from '../../../databases/registry.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { databaseOwnersOf, ownerOfDatabase } from '../../../runbooks/system-file/cluster/database-owners.ts';
 import { systemName } from '../../../../contract/wording.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { listRdsRestores } from '../../../runbooks/system-file/rds.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 type Values = Readonly<Record<string, string>>;
 
-const INSPECT_MS = 45_000;
-
-export const outsideDatabasesOf = ({ system, settings }: Pick<TaskContext, 'system' | 'settings'>): OutsideDatabase[] =>
+export const outsideDatabasesOf = ({
+  system,
+  settings,
+}: Pick<RebuildContext, 'system' | 'settings'>): OutsideDatabase[] =>
   listOutsideDatabases({ ...system, snapshot: settings });
 
 function serverOf(
@@ -69,31 +71,19 @@ export function findDatabaseHosts(
   );
 }
 
-export const captureDatabaseHosts: Runner<'cluster-database-hosts'> = async ({
-  snapshot,
-  system,
-  settings,
-  values,
-}) => ({
-  captures: findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, values),
-});
-
 /** From now on, the restored databases count as if the parameter `addresses` had named them. */
-export const captureManagedHosts: Runner<'cluster-managed-hosts'> = async (context) => {
-  const { args, snapshot, system, settings, values } = context;
-  const addresses = formatAddressMap({ ...parseHostMap(readValue(values, 'address_map')), ...args });
-  const hosts = findDatabaseHosts(snapshot(), { ...system, snapshot: settings }, { ...values, addresses });
-  return { captures: { ...hosts, address_map: addresses } };
-};
-
-/** It never fails, so that the check of the target can list all problems at once. */
-export const captureServerState: Runner<'cluster-database'> = async ({ args, run }) => {
-  const { ok, stdout, error } = await run(undefined, INSPECT_MS);
-  return { captures: { [args.capture]: JSON.stringify({ ok, stdout: stdout.slice(0, 500), error }) } };
-};
+export function captureManagedHosts({ snapshot, system: own, settings, values, fill, capture }: RebuildContext): void {
+  const system = { ...own, snapshot: settings };
+  const moves = listRdsRestores(system).map(({ unless_moved: old, host }) => [old.host, fill(`{{${host}}}`)] as const);
+  const addresses = formatAddressMap({
+    ...parseHostMap(readValue(values, 'address_map')),
+    ...Object.fromEntries(moves),
+  });
+  capture({ ...findDatabaseHosts(snapshot(), system, { ...values, addresses }), address_map: addresses });
+}
 
 /** Returns the instructions of the manual step, if the system has one. */
-export function captureProviderRestores({ settings, values }: TaskContext): Record<string, string> {
+export function captureProviderRestores({ settings, values }: RebuildContext): Record<string, string> {
   const lines = describeProviderRestores(
     settings,
     parseHostMap(readValue(values, 'addresses')) ?? {},

@@ -2,13 +2,11 @@
 import { shellWord } from '../../../../contract/quoting.ts';
 import { type PausedJob, type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { entriesAt, listAt, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { APPLY, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { findServer } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-actions.ts';
 import { PAUSED_SIZE } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import type { QuietDatabase } from './archiving.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { listUnheld, releaseDns } from './external-dns.ts';
 import { type Fields, fieldsAt, idOf, listOf, recordsAt, removeFields, replicasOf } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
@@ -19,7 +17,10 @@ import { isMonitoring, typeOfId } from '../../../../contract/cluster-needs.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PlannedObject } from './phases.ts';
 import { writesBackups } from '../../../snapshots/inventory/jobs.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { archivingCapture } from '../../../runbooks/system-file/rebuild/database-targets.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
+import { APPLY } from './apply.ts';
 
 /** No node has this label, so a DaemonSet that selects it has no pods. */
 export const NO_NODE = 'blackstart/paused';
@@ -68,11 +69,11 @@ export const printHeld = ({ commandLine }: Cluster, id: string, key: string): st
   `${commandLine} get secret ${heldName(id)} --output=jsonpath='{.data.${key}}' | base64 -d`;
 
 export const applyHeld = (cluster: Cluster, id: string, key = 'original'): string =>
-  `${printHeld(cluster, id, key)} | ${cluster.commandLine} ${APPLY.slice(1).join(' ')}`;
+  `${printHeld(cluster, id, key)} | ${cluster.commandLine} ${APPLY.join(' ')}`;
 
 /** The other databases have nothing to release. */
 function selectArchiving(
-  { system, values, snapshot }: TaskContext,
+  { system, values, snapshot }: RebuildContext,
   databases: readonly QuietDatabase[],
 ): QuietDatabase[] {
   const archiving = Object.keys(system.places ?? {})
@@ -82,7 +83,7 @@ function selectArchiving(
 }
 
 export function heldSecrets(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
 ): Fields[] {
@@ -101,7 +102,7 @@ function effectOf({ id, api_version: version }: PlannedObject): Pick<PausedJob, 
   return { effect: isMonitoring(typeOfId(id)) ? 'monitoring' : 'object' };
 }
 
-function revisionsOf({ snapshot }: ClusterContext, object: PlannedObject): Pick<PausedJob, 'git'> {
+function revisionsOf({ snapshot }: RebuildContext, object: PlannedObject): Pick<PausedJob, 'git'> {
   const { git_revisions: all = [] } = namespaceOf(snapshot());
   const git = all.flatMap(({ id, ...revision }) => (id === object.id ? revision : []));
   return git.length === 0 ? {} : { git };
@@ -129,7 +130,7 @@ function backupOf({ name, content }: PlannedObject): Pick<PausedJob, 'backup'> {
 const SECRET_IS_GONE = 'blackstart: Its Secret cannot be read. If it was released before, confirm this item instead.';
 
 export async function listPaused(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
   databases: readonly QuietDatabase[],
 ): Promise<SiteHandover['paused']> {

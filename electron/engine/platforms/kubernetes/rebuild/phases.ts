@@ -9,7 +9,7 @@ import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-fil
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
 import { namespaceOf } from './cluster.ts';
 import type { Fields } from './objects.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /**
  * - `cluster-first`, `kube-system` and `cluster-last` are outside the namespace, and only created if they are missing.

@@ -1,7 +1,6 @@
 /** Derives the objects for the new cluster from the snapshot. */
 import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import { parseDocuments, textAt, valueAt } from '../../../base/files/foreign-yaml.ts';
-import { RECORD_COUNT, TEMPORARY_LABEL } from '../steps/cluster-access.ts';
 import { PAUSED_SIZE, REPLICAS_ANNOTATION } from '../../../runbooks/system-file/rebuild/paused-services.ts';
 import {
   KubernetesObject,
@@ -11,10 +10,9 @@ import {
 } from '../../../snapshots/store/kubernetes-files.ts';
 import { parseHostMap, parsePairs, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { pausedServices } from '../../../rebuild/paused-workloads.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { claimSpecsOf, INGRESS_CLASS, ingressClassOf } from './classes.ts';
 import { makeLocationReadOnly } from '../velero/locations.ts';
-import { Cluster, type ClusterContext, findResource, namespaceOf } from './cluster.ts';
+import { Cluster, findResource, namespaceOf } from './cluster.ts';
 import { databasePodAddresses, withoutRequiredTls } from './database-pods.ts';
 import { renameImageReferences } from './image-references.ts';
 import { imageIdOf, nameInCluster } from './images.ts';
@@ -23,12 +21,14 @@ import { type Entry, isWorkloadKind, type Phase, phaseOf, type PlannedObject } f
 import { containersOf, podSpecOf, podTemplateOf, volumesOf } from '../pod-spec.ts';
 import { NamespaceRenamer } from './namespace-renamer.ts';
 import { adaptToSandbox } from './sandbox-controller.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { RECORD_COUNT, TEMPORARY_LABEL } from '../own-marks.ts';
 
 /** Has this laptop's login, if the nodes cannot pull without one. */
 export const LOGIN_SECRET = 'blackstart-registry';
 
-export const pullsWithLogin = ({ values }: Pick<TaskContext, 'values'>): boolean =>
+export const pullsWithLogin = ({ values }: Pick<RebuildContext, 'values'>): boolean =>
   findValue(values, 'pulls_with_login') === 'true';
 
 const RELEASE_NAMESPACE = 'meta.helm.sh/release-namespace';
@@ -47,7 +47,7 @@ export const inPhase = (all: readonly PlannedObject[], ...phases: Phase[]): Plan
   all.filter(({ phase }) => phases.includes(phase));
 
 /** @param hasCluster If false, no cluster is asked, and every object of a release is assumed to be supported. */
-export async function planObjects(context: ClusterContext, hasCluster = true): Promise<PlannedObject[]> {
+export async function planObjects(context: RebuildContext, hasCluster = true): Promise<PlannedObject[]> {
   const snapshot = context.snapshot();
   const { settings, isLive } = context;
   const namespace = readNamespace(namespaceOf(snapshot), await context.open());
@@ -83,7 +83,7 @@ export async function planObjects(context: ClusterContext, hasCluster = true): P
 }
 
 /** Returns a function that replaces the old site's addresses and namespaces. */
-export function localiser(context: ClusterContext, renamer = new NamespaceRenamer(context)): (text: string) => string {
+export function localiser(context: RebuildContext, renamer = new NamespaceRenamer(context)): (text: string) => string {
   const ofSandbox = databasePodAddresses(context);
   const map = { ...parseHostMap(readValue(context.values, 'address_map')), ...ofSandbox };
   return (text) =>
@@ -93,7 +93,7 @@ export function localiser(context: ClusterContext, renamer = new NamespaceRename
 type StoredNamespace = ReturnType<typeof readNamespace>;
 
 /** Returns the objects of the releases that were not read from production, such as those outside the namespace. */
-export function listRenderedOnly(context: ClusterContext, { objects, releases }: StoredNamespace) {
+export function listRenderedOnly(context: RebuildContext, { objects, releases }: StoredNamespace) {
   const { namespace } = namespaceOf(context.snapshot());
   const known = new Set(objects.map(({ id }) => id));
   return releases.flatMap(({ name: release, record }) =>
@@ -118,7 +118,7 @@ export function listRenderedOnly(context: ClusterContext, { objects, releases }:
 
 /** Workloads are left out, because the snapshot has no images for them, and a Job among them has finished. */
 async function findRenderedOnly(
-  context: ClusterContext,
+  context: RebuildContext,
   stored: StoredNamespace,
   hasCluster: boolean,
 ): Promise<StoredObject[]> {
@@ -142,10 +142,10 @@ async function findRenderedOnly(
 
 export function adaptNamespace(
   { content, kind }: Pick<PlannedObject, 'content' | 'kind'>,
-  { snapshot, args }: ClusterContext,
+  { snapshot, kube }: RebuildContext,
 ): void {
   const old = namespaceOf(snapshot()).namespace;
-  const now = args.namespace;
+  const now = kube.namespace;
   const metadata = fieldsAt(content, 'metadata');
   removeFields(metadata, 'namespace');
   removeFields(
@@ -163,14 +163,17 @@ export function adaptNamespace(
   removeFields(metadata['labels'], 'kubernetes.io/metadata.name');
 }
 
-export const classMapOf = ({ values }: Pick<TaskContext, 'values'>, what: 'storage' | 'ingress'): Map<string, string> =>
+export const classMapOf = (
+  { values }: Pick<RebuildContext, 'values'>,
+  what: 'storage' | 'ingress',
+): Map<string, string> =>
   new Map(
     Object.entries(parsePairs(readValue(values, `${what}_class_map`), () => true) ?? {}).filter(
       ([old, now]) => old !== now,
     ),
   );
 
-function adaptStorage({ content }: PlannedObject, context: ClusterContext): void {
+function adaptStorage({ content }: PlannedObject, context: RebuildContext): void {
   for (const spec of claimSpecsOf(content)) {
     // The claim is filled from its backup, not from a volume or a snapshot of the old cluster.
     removeFields(spec, 'volumeName', 'dataSource', 'dataSourceRef');
@@ -188,7 +191,7 @@ function adaptStorage({ content }: PlannedObject, context: ClusterContext): void
   }
 }
 
-function adaptNetwork({ content, kind }: PlannedObject, context: ClusterContext): void {
+function adaptNetwork({ content, kind }: PlannedObject, context: RebuildContext): void {
   const now = kind === 'Ingress' ? classMapOf(context, 'ingress').get(ingressClassOf(content)) : undefined;
   if (now !== undefined) {
     removeFields(valueAt(content, 'metadata', 'annotations'), INGRESS_CLASS);
@@ -203,7 +206,7 @@ function adaptNetwork({ content, kind }: PlannedObject, context: ClusterContext)
   for (const port of recordsAt(spec, 'ports')) removeFields(port, 'nodePort');
 }
 
-function adaptImages({ id: object, content, images }: PlannedObject, context: ClusterContext): void {
+function adaptImages({ id: object, content, images }: PlannedObject, context: RebuildContext): void {
   // CloudNativePG passes the pull secrets in its object on to its pods.
   const isOperated = object.startsWith('cluster.postgresql.cnpg.io/');
   if (podTemplateOf(content) === null && !isOperated) return;

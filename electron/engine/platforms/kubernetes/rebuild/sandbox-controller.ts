@@ -9,9 +9,9 @@ import { argsOf, findTraefikContainer, PROVIDER } from '../traefik-flags.ts';
 import { REHEARSED_CLASS } from './entrances.ts';
 import { neighboursOf } from './neighbours.ts';
 import { type Fields, fieldsAt, recordsAt, removeFields } from './objects.ts';
-import { controllersOf } from '../steps/controllers.ts';
 import type { PlannedObject } from './phases.ts';
-import type { ClusterContext } from './cluster.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { controllersOf } from '../controllers.ts';
 
 /** Only the pods with this label may connect to the API server. */
 export const CONTROLLER_LABEL = { 'blackstart/controller': 'true' };
@@ -26,21 +26,21 @@ const REMOVED_FLAGS = [
 ];
 
 /** Returns the rehearsed controllers that can serve this system, which may be one itself. */
-export function listRehearsedControllers(context: ClusterContext): { snapshot: Snapshot; namespace: string }[] {
+export function listRehearsedControllers(context: RebuildContext): { snapshot: Snapshot; namespace: string }[] {
   const running = neighboursOf(context).flatMap(({ system, now, is_running }) => {
     const snapshot = is_running ? attempt(() => context.store.latest(system)) : null;
     return snapshot === null ? [] : { snapshot, namespace: now };
   });
-  const own = { snapshot: context.snapshot(), namespace: context.args.namespace };
+  const own = { snapshot: context.snapshot(), namespace: context.kube.namespace };
   return [own, ...running].filter(({ snapshot }) => controllersOf(snapshot).length > 0);
 }
 
-export const listWatchedNamespaces = (context: ClusterContext): string[] => [
-  context.args.namespace,
+export const listWatchedNamespaces = (context: RebuildContext): string[] => [
+  context.kube.namespace,
   ...neighboursOf(context).map(({ now }) => now),
 ];
 
-function confineTraefik(workload: Fields, context: ClusterContext): void {
+function confineTraefik(workload: Fields, context: RebuildContext): void {
   const container = findTraefikContainer(workload);
   if (container === undefined) return;
   const providers = new Set(argsOf(container).flatMap((arg) => PROVIDER.exec(arg)?.[1]?.toLowerCase() ?? []));
@@ -48,7 +48,7 @@ function confineTraefik(workload: Fields, context: ClusterContext): void {
     ...argsOf(container).filter((arg) => !REMOVED_FLAGS.some((flag) => flag.test(arg))),
     ...[...providers].flatMap((provider) => [
       `--providers.${provider}.namespaces=${listWatchedNamespaces(context).join(',')}`,
-      `--providers.${provider}.ingressclass=${REHEARSED_CLASS}${context.args.namespace}`,
+      `--providers.${provider}.ingressclass=${REHEARSED_CLASS}${context.kube.namespace}`,
     ]),
   ];
   for (const port of recordsAt(container, 'ports')) removeFields(port, 'hostPort', 'hostIP');
@@ -56,7 +56,7 @@ function confineTraefik(workload: Fields, context: ClusterContext): void {
   Object.assign(fieldsAt(podTemplateOf(workload) ?? {}, 'metadata', 'labels'), CONTROLLER_LABEL);
 }
 
-export function adaptToSandbox(object: PlannedObject, context: ClusterContext): void {
+export function adaptToSandbox(object: PlannedObject, context: RebuildContext): void {
   const controllers = controllersOf(context.snapshot());
   // A pod with a priority could evict those of the sandbox cluster.
   removeFields(podSpecOf(object.content), 'priorityClassName', 'priority', 'preemptionPolicy');

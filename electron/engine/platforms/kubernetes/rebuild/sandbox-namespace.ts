@@ -48,9 +48,9 @@ export async function startSandboxNamespace(
   { system, context, kubeconfig = '', namespace }: NamespaceSpec,
   { dataDir, env }: Pick<Laptop, 'env'> & { dataDir: string },
 ): Promise<SandboxNamespace> {
-  const args = { context, namespace, kubeconfig, kubeconfigs: kubeconfig };
+  const kube = { context, namespace, kubeconfig, kubeconfigs: kubeconfig };
   // The removal must also run after the rehearsal was aborted.
-  const cluster = new Cluster({ args, env, signal: new AbortController().signal });
+  const cluster = new Cluster({ kube, env, signal: new AbortController().signal });
   await refuseProduction(cluster, new SnapshotCatalog(dataDir), system);
   const id = `namespace/${namespace}`;
   const remove = ['sh', '-c', REMOVE, 'sh', REHEARSAL_LABEL, system, namespace, ...cluster.argv([])];

@@ -5,16 +5,16 @@ import { NO_CLASS } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { groupOf } from '../../../snapshots/store/kubernetes-files.ts';
 import { INGRESS_CLASS, ingressClassOf } from './classes.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { REHEARSED_CLASS } from './entrances.ts';
 import { traefikName } from './namespace-renamer.ts';
 import { type Fields, fieldsAt, nameOf, recordsAt } from './objects.ts';
 import { listRehearsedControllers, listWatchedNamespaces, TRAEFIK_GROUPS } from './sandbox-controller.ts';
 import type { PlannedObject } from './phases.ts';
 import { mainUrlOf } from '../../../runbooks/system-file/health-check-address.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 const ANNOTATIONS = 'traefik.ingress.kubernetes.io/';
 /** These depend on the internet, another system or the client's address. A chain may contain one. */
@@ -37,7 +37,7 @@ function listMiddlewares(route: Fields, namespace: string): string[] {
   return [...(ofIngress.match(/[^\s,]+/gu) ?? []), ...ofRoutes];
 }
 
-async function readMiddlewares(context: ClusterContext): Promise<string[]> {
+async function readMiddlewares(context: RebuildContext): Promise<string[]> {
   const found = await new Cluster(context).tryGet(['middlewares.traefik.io'], ['--all-namespaces']);
   return (found ?? []).flatMap((one) => {
     const namespace = textAt(one, 'metadata', 'namespace') ?? '';
@@ -46,7 +46,11 @@ async function readMiddlewares(context: ClusterContext): Promise<string[]> {
 }
 
 /** Its TLS may end at a load balancer, or its certificate may come from ACME. */
-function findUncertifiedHost({ snapshot, system }: TaskContext, id: string, controller: Snapshot): string | undefined {
+function findUncertifiedHost(
+  { snapshot, system }: RebuildContext,
+  id: string,
+  controller: Snapshot,
+): string | undefined {
   const url = URL.parse(mainUrlOf(system) ?? '');
   const certificates = [...snapshot().certificates, ...controller.certificates];
   const isCovered = (host: string): boolean =>
@@ -85,7 +89,7 @@ function isServedBy({ kind, content }: PlannedObject, controller: Snapshot): boo
   );
 }
 
-export async function planSandboxRoutes(context: ClusterContext, planned: readonly PlannedObject[]): Promise<Fields[]> {
+export async function planSandboxRoutes(context: RebuildContext, planned: readonly PlannedObject[]): Promise<Fields[]> {
   const controllers = context.isLive ? [] : listRehearsedControllers(context);
   if (controllers.length === 0) return [];
   const { namespace } = new Cluster(context);

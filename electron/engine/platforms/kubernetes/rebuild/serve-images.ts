@@ -6,7 +6,6 @@ import type { RebuildFinding } from '../../../../contract/rebuild.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { failed, passed } from '../../../rebuild/findings.ts';
 import type { CheckRequest } from '../../../rebuild/platform.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
 import {
   findAddressFacing,
   formatAddress,
@@ -19,14 +18,14 @@ import { isAtAddress, isServing, refuseOtherAddress, serveLive } from '../../../
 import { readLiveServer } from '../../../snapshots/image-server/live-state.ts';
 import { serveSandbox } from '../../../snapshots/image-server/sandbox-server.ts';
 import { describeServed, isTagTaken, namesOf } from '../../../snapshots/image-server/served-images.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { recordsAt } from './objects.ts';
 import { checkRegistry, shortId } from './registry.ts';
-import type { ClusterArgs } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** Returns null if the run uses a registry, and an empty string if the address is to be detected. */
-export function requestedAddress({ values, isLive }: Pick<TaskContext, 'values' | 'isLive'>): string | null {
+export function requestedAddress({ values, isLive }: Pick<RebuildContext, 'values' | 'isLive'>): string | null {
   return parseServedRegistry(findValue(values, 'registry') || (isLive ? '' : LAPTOP));
 }
 
@@ -85,14 +84,14 @@ export const HOW_TO_SWITCH =
 export async function checkImageSource(request: CheckRequest): Promise<RebuildFinding> {
   const requested = requestedAddress(request);
   const found = await (requested === null
-    ? checkRegistry(request, request.args.registry)
+    ? checkRegistry(request, readValue(request.values, 'registry'))
     : checkServing(request, requested));
   const hasStarted = request.isLive && request.isPreflight !== true;
   return found.fix !== null && hasStarted ? { ...found, text: `${found.text} ${HOW_TO_SWITCH}` } : found;
 }
 
 /** Includes those of the old cluster's other systems, so that the nodes need the setting only once. */
-function listRegistries({ store, snapshot }: TaskContext): string[] {
+function listRegistries({ store, snapshot }: RebuildContext): string[] {
   const own = namespaceOf(snapshot());
   const neighbours = store
     .listAll()
@@ -100,13 +99,13 @@ function listRegistries({ store, snapshot }: TaskContext): string[] {
   return neighbours.flatMap(({ images }) => images.flatMap(namesOf)).map(({ registry }) => registry);
 }
 
-export function serverHostOf({ serving }: TaskContext): NonNullable<TaskContext['serving']> {
+export function serverHostOf({ serving }: RebuildContext): NonNullable<RebuildContext['serving']> {
   if (serving === undefined) throw new Error('only a run can serve images');
   return serving;
 }
 
 /** `pinned` are the short ids of the images that must be pulled by their digest. */
-export async function serveImages(context: ClusterContext): Promise<{ address: string; pinned: string[] }> {
+export async function serveImages(context: RebuildContext): Promise<{ address: string; pinned: string[] }> {
   const host = serverHostOf(context);
   const requested = requestedAddress(context) ?? '';
   const served = describeServed(context.store.images, context.snapshot(), host.incident);
@@ -121,11 +120,8 @@ export async function serveImages(context: ClusterContext): Promise<{ address: s
   return { address: formatAddress(server), pinned };
 }
 
-/** For a task that starts pods. A run can be resumed after a reboot, which has ended the server. */
-export const withImageServer =
-  <Args extends ClusterArgs>(task: RebuildTask<Args>): RebuildTask<Args> =>
-  async (context) => {
-    if (context.isLive && findValue(context.values, 'image_server') && requestedAddress(context) !== null)
-      await serveImages(context);
-    return task(context);
-  };
+/** Call it before pods start. A run can be resumed after a reboot, which has ended the server. */
+export async function resumeImageServer(context: RebuildContext): Promise<void> {
+  if (context.isLive && findValue(context.values, 'image_server') && requestedAddress(context) !== null)
+    await serveImages(context);
+}

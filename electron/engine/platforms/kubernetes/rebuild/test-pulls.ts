@@ -6,17 +6,18 @@ import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
 import { shellWord } from '../../../../contract/quoting.ts';
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { TEMPORARY_LABEL } from '../steps/cluster-access.ts';
-import { waitUntil } from '../../../rebuild/task.ts';
 import { readLimits } from './admission.ts';
 import { apply } from './apply.ts';
-import { Cluster, type ClusterTask } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import { type ImageContext, registryOf, samplesOf } from './images.ts';
 import { describePod, type Fields, nameOf, recordsAt, RESTRICTED, statusesOf } from './objects.ts';
 import { inPhase, LOGIN_SECRET, planObjects } from './planned-objects.ts';
 import { type NamespaceLimits, POD_SIZES, withResources } from './pod-resources.ts';
 import { findLogin, ownTag, repositoryOf } from './registry.ts';
 import { podSpecOf } from '../pod-spec.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
+import { TEMPORARY_LABEL } from '../own-marks.ts';
 
 const PULL_SECONDS = 600;
 const PULL_ERRORS = /^(?:ErrImage|ImagePullBackOff|InvalidImageName|RegistryUnavailable|SignatureValidation)/u;
@@ -99,7 +100,7 @@ export async function tryPulls(
   return found.map((pod) => (outcomeOf(pod) === 'pulled' ? null : describePod(pod ?? {})));
 }
 
-export const testRegistry: ClusterTask = async (context) => {
+export async function testRegistry(context: RebuildContext): Promise<Record<string, string>> {
   const planned = await planObjects(context);
   const own = inPhase(planned, 'config').filter(({ content }) =>
     /^kubernetes\.io\/docker/u.test(textAt(content, 'type') ?? ''),
@@ -108,8 +109,8 @@ export const testRegistry: ClusterTask = async (context) => {
     recordsAt(podSpecOf(content), 'tolerations'),
   );
   const secrets = own.map(({ name }) => name);
-  return { captures: await findPullNames(context, secrets, tolerations) };
-};
+  return findPullNames(context, secrets, tolerations);
+}
 
 /**
  * @param secrets The namespace's own pull secrets.

@@ -9,13 +9,14 @@ import { sandboxFolder } from '../../../snapshots/image-server/sandbox-server.ts
 import { servedTag } from '../../../snapshots/image-server/served-images.ts';
 import { recordServerEvent } from '../../../snapshots/image-server/server-host.ts';
 import { apply } from './apply.ts';
-import { Cluster, type ClusterContext, type ClusterTask, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { registryOf, samplesOf } from './images.ts';
 import { type Fields, nameOf, recordsAt } from './objects.ts';
 import { LOGIN_SECRET } from './planned-objects.ts';
 import { findLogin, repositoryOf } from './registry.ts';
 import { HOW_TO_SWITCH, requestedAddress, serveImages, serverHostOf } from './serve-images.ts';
 import { loginSecret, testRegistry, tryPulls } from './test-pulls.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** Nobody may be watching a rehearsal. */
 const WAIT_MINUTES = { live: 30, rehearsal: 2 };
@@ -31,20 +32,20 @@ function takesPods(node: Fields, platforms: readonly string[]): boolean {
 }
 
 /** Returns the part of a pod's spec for each test. If no node is known to fit, the scheduler selects one. */
-async function listPlacements(context: ClusterContext): Promise<Fields[]> {
+async function listPlacements(context: RebuildContext): Promise<Fields[]> {
   const { platforms } = namespaceOf(context.snapshot());
   const nodes = ((await new Cluster(context).tryGet(['nodes'])) ?? []).filter((node) => takesPods(node, platforms));
   if (nodes.length === 0) return [{ tolerations: [{ operator: 'Exists' }] }];
   return nodes.slice(0, MAX_NODES).map((node) => ({ nodeName: nameOf(node) }));
 }
 
-function listTestImages(context: ClusterContext): string[] {
+function listTestImages(context: RebuildContext): string[] {
   const samples = samplesOf(context.snapshot());
   if (context.isLive) return samples.map(({ id, name }) => `${name.registry}/${name.path}:${servedTag(id)}`);
   return samples.slice(0, 1).map(({ id, name }) => `${repositoryOf(registryOf(context), name)}:${servedTag(id)}`);
 }
 
-async function applyLogin(context: ClusterContext): Promise<void> {
+async function applyLogin(context: RebuildContext): Promise<void> {
   await apply(context, [loginSecret(findLogin(context, registryOf(context)) ?? '{}')]);
 }
 
@@ -52,7 +53,7 @@ async function applyLogin(context: ClusterContext): Promise<void> {
  * Returns why a pull failed, or undefined.
  * @param mayBeDown The setting restarts k3s and RKE2, and their API server with them.
  */
-async function findPullProblem(context: ClusterContext, spec: Fields, mayBeDown: boolean): Promise<string | undefined> {
+async function findPullProblem(context: RebuildContext, spec: Fields, mayBeDown: boolean): Promise<string | undefined> {
   try {
     const problems = await tryPulls(context, listTestImages(context), spec);
     return problems.find((one) => one !== null);
@@ -66,7 +67,7 @@ async function findPullProblem(context: ClusterContext, spec: Fields, mayBeDown:
  * Does nothing if the run uses a registry.
  * @throws EngineError `bad` if the time runs out
  */
-export async function waitForImageServer(context: ClusterContext): Promise<void> {
+export async function waitForImageServer(context: RebuildContext): Promise<void> {
   if (requestedAddress(context) === null) return;
   const { isLive, store, clock, signal, print } = context;
   const { address } = isLive ? await serveImages(context) : registryOf(context);
@@ -97,14 +98,15 @@ export async function waitForImageServer(context: ClusterContext): Promise<void>
   print(`A pull from this laptop succeeded on ${pluralize(placements.length, 'node', 'nodes')}.`);
 }
 
-export const testPulls: ClusterTask = async (context) => {
+/** Returns the captures that say under which names the cluster pulls the images. */
+export async function testPulls(context: RebuildContext): Promise<Record<string, string>> {
   if (requestedAddress(context) === null) return testRegistry(context);
   if (context.isLive) {
     await waitForImageServer(context);
-    return { captures: { renamed_registries: '', pulls_with_login: 'false' } };
+    return { renamed_registries: '', pulls_with_login: 'false' };
   }
   // The isolation has tested the pull, but the snapshot may have brought a Secret of the same name.
   await applyLogin(context);
   const origins = samplesOf(context.snapshot()).map(({ name }) => name.registry);
-  return { captures: { renamed_registries: origins.join(' '), pulls_with_login: 'true' } };
-};
+  return { renamed_registries: origins.join(' '), pulls_with_login: 'true' };
+}

@@ -1,8 +1,7 @@
 /** Waits for the pods of a rebuild. */
 import { entriesAt, textAt } from '../../../base/files/foreign-yaml.ts';
 import { groupOf, isBuiltInGroup } from '../../../snapshots/store/kubernetes-files.ts';
-import { waitUntil } from '../../../rebuild/task.ts';
-import { Cluster, type ClusterContext } from './cluster.ts';
+import { Cluster } from './cluster.ts';
 import {
   describePod,
   type Fields,
@@ -16,6 +15,8 @@ import {
 } from './objects.ts';
 import { NO_NODE } from './paused.ts';
 import { podSpecOf, podTemplateOf } from '../pod-spec.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
 
 const WAIT_SECONDS = 600;
 const MAX_RESTARTS = 4;
@@ -60,7 +61,7 @@ export const isStuck = (pod: Fields): boolean =>
   });
 
 /** Returns the problem, or null. */
-export function waitUntilGone(context: ClusterContext, ids: readonly string[]): Promise<string | null> {
+export function waitUntilGone(context: RebuildContext, ids: readonly string[]): Promise<string | null> {
   return waitUntil(context, WAIT_SECONDS, async () => {
     const all = await new Cluster(context).get(['pods']);
     const [pod] = ids.flatMap((id) => podsOf(all, id));
@@ -107,7 +108,7 @@ function judgeWorkload(found: readonly Fields[], id: string, until: Goal): { rea
 
 /** @param until A database only has to run, because its probe may need the accounts or the data. */
 export async function waitForPods(
-  context: ClusterContext,
+  context: RebuildContext,
   ids: readonly string[],
   until: Goal,
 ): Promise<{ problem: string | null; found: Fields[] }> {

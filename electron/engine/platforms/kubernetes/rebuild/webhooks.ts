@@ -3,14 +3,15 @@
  * of that server. So a rebuild creates them early, ignoring failures, and enforces them when the pods are ready.
  */
 import { textAt } from '../../../base/files/foreign-yaml.ts';
-import { waitUntil } from '../../../rebuild/task.ts';
-import { APPLY } from '../steps/cluster-access.ts';
 import { isWebhookKind } from '../cluster-wide-fields.ts';
 import { findPresence, type Presence } from './cluster-wide.ts';
-import { Cluster, type ClusterContext, namespaceOf } from './cluster.ts';
+import { Cluster, namespaceOf } from './cluster.ts';
 import { type Fields, fieldsAt, listOf, recordsAt } from './objects.ts';
 import { inPhase } from './planned-objects.ts';
 import type { PlannedObject } from './phases.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { waitUntil } from '../../../rebuild/wait-until.ts';
+import { APPLY } from './apply.ts';
 
 /** The label of a configuration that a rebuild has created and not yet enforced. Its value is the namespace. */
 const UNENFORCED = 'blackstart/unenforced';
@@ -38,7 +39,7 @@ function withCurrentCa(content: Fields, current: Fields | undefined): Fields {
 
 /** Returns null if the configurations cannot be read. */
 async function findUnenforced(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
 ): Promise<Presence<PlannedObject>[] | null> {
   const cluster = new Cluster(context);
@@ -56,10 +57,10 @@ const listCas = (content: Fields | undefined): string[] =>
  * namespace, production's certificate has the wrong name, so its webhook would refuse the requests of the whole cluster.
  */
 export async function listToEnforce(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
 ): Promise<Fields[] | null> {
-  const isRenamed = namespaceOf(context.snapshot()).namespace !== context.args.namespace;
+  const isRenamed = namespaceOf(context.snapshot()).namespace !== context.kube.namespace;
   const unenforced = await findUnenforced(context, planned);
   if (unenforced === null) return null;
   return unenforced
@@ -69,7 +70,7 @@ export async function listToEnforce(
 
 /** Returns the action items for the hand-over. */
 export async function describeUnenforced(
-  context: ClusterContext,
+  context: RebuildContext,
   planned: readonly PlannedObject[],
 ): Promise<string[]> {
   const unenforced = await findUnenforced(context, planned);
@@ -83,11 +84,11 @@ export async function describeUnenforced(
 }
 
 /** A ready pod takes a moment to be reachable through its Service. Any other refusal is left to the real request. */
-export async function waitForWebhooks(context: ClusterContext, objects: readonly Fields[]): Promise<void> {
+export async function waitForWebhooks(context: RebuildContext, objects: readonly Fields[]): Promise<void> {
   if (objects.length === 0) return;
   const input = JSON.stringify(listOf(objects));
   await waitUntil(context, WEBHOOK_SECONDS, async () => {
-    const { stderr } = await new Cluster(context).ask([...APPLY.slice(1), '--dry-run=server'], input);
+    const { stderr } = await new Cluster(context).ask([...APPLY, '--dry-run=server'], input);
     const [failure] = WEBHOOK_IS_DOWN.exec(stderr) ?? [];
     return failure === undefined ? null : `A webhook does not answer (${failure}).`;
   });

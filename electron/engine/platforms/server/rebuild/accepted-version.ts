@@ -4,10 +4,10 @@ import { REVERT_ALL } from '../../../../contract/rebuild-offers.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { listRevertible } from '../../../rebuild/revertible.ts';
 import { changesSinceAccepted } from '../../../rebuild/select-snapshot.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listStoredLayers, type StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { serverOf } from './server-snapshot.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 interface Reversion {
   accepted: Snapshot;
@@ -15,7 +15,7 @@ interface Reversion {
 }
 
 /** @throws EngineError `usage` for a path that has no such change */
-export function findReversion({ store, snapshot, values }: TaskContext): Reversion | null {
+export function findReversion({ store, snapshot, values }: RebuildContext): Reversion | null {
   const asked = readValue(values, 'revert')
     .split(',')
     .map((path) => path.trim())
@@ -34,16 +34,16 @@ export function findReversion({ store, snapshot, values }: TaskContext): Reversi
 }
 
 /** Returns the paths that the accepted snapshot does not list. They were new, or matched their package. */
-export function listDropped(context: TaskContext): string[] {
+export function listDropped(context: RebuildContext): string[] {
   const { accepted, paths = [] } = findReversion(context) ?? {};
   return paths.filter((path) => accepted?.files.some((file) => file.path === path) !== true);
 }
 
-export function withAcceptedFiles<Args>(context: TaskContext<Args>): TaskContext<Args> {
+export function withAcceptedFiles(context: RebuildContext): RebuildContext {
   const reversion = findReversion(context);
   if (reversion === null) return context;
   const isReverted = ({ path }: { path: string }): boolean => reversion.paths.includes(path);
-  const open: TaskContext['open'] = async () => {
+  const open: RebuildContext['open'] = async () => {
     const opened = await context.open();
     const { files: accepted } = await context.open(reversion.accepted);
     return { ...opened, files: [...opened.files.filter((file) => !isReverted(file)), ...accepted.filter(isReverted)] };
@@ -52,7 +52,7 @@ export function withAcceptedFiles<Args>(context: TaskContext<Args>): TaskContext
 }
 
 /** A package's layer lacks its modified files. The accepted layer of the same version has them. */
-export function withAcceptedPackages(context: TaskContext, layers: readonly StoredLayer[]): StoredLayer[] {
+export function withAcceptedPackages(context: RebuildContext, layers: readonly StoredLayer[]): StoredLayer[] {
   const reversion = findReversion(context);
   if (reversion === null) return [...layers];
   const accepted = listStoredLayers(context.store.images, reversion.accepted).filter(({ kind }) => kind === 'package');

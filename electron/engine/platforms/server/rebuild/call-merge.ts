@@ -1,15 +1,21 @@
-/** Calls the merge program through the command of an action. Decrypted content only exists in memory and in the pipe. */
+/** Calls the merge program on the target. Decrypted content only exists in memory and in the pipe. */
 import { createHash } from 'node:crypto';
 import { EngineError } from '../../../../contract/errors.ts';
+import { script } from '../../../databases/core/load-target.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import type { ToolInput } from '../../../base/tool/tool.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
-import type { CommandResult, TaskContext } from '../../../rebuild/task.ts';
 import type { StoredLayer } from '../../../snapshots/store/layer-images.ts';
 import { hexOf } from '../../../snapshots/store/paths.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import type { CommandResult } from '../../../rebuild/host.ts';
 
+export const CALL_MERGE = scriptFile(new URL('./call-merge.sh', import.meta.url));
 export const PATIENCE_MS = 30 * 60_000;
 export const END_OF_ARCHIVE = Buffer.alloc(1024);
+/** The first lines of the other scripts that a server's rebuild runs. */
+export const ENVIRONMENT = ['set -e', 'umask 022', 'export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"'];
 
 interface PackageLayers {
   layers: readonly StoredLayer[];
@@ -44,7 +50,7 @@ export type MergeAnswer = (kind: AnswerKind) => string[];
 
 /** The target only stages a layer, so nothing of a corrupt one is installed. */
 async function* readPackage(
-  { store, snapshot }: TaskContext,
+  { store, snapshot }: RebuildContext,
   { name, path, blob }: StoredLayer,
 ): AsyncGenerator<Buffer> {
   const digest = createHash('sha256');
@@ -64,7 +70,7 @@ export const listMissing = ({ layers, received }: PackageLayers): StoredLayer[] 
   layers.filter(({ blob }) => !received.has(hexOf(blob.digest)));
 
 /** Yields the input of `Merge/Layers.pm`. */
-async function* readPackages(context: TaskContext, { layers, received }: PackageLayers): AsyncGenerator<Buffer> {
+async function* readPackages(context: RebuildContext, { layers, received }: PackageLayers): AsyncGenerator<Buffer> {
   for (const layer of layers) {
     const digest = hexOf(layer.blob.digest);
     yield Buffer.from(`${digest} ${received.has(digest) ? 0 : layer.blob.size}\n`);
@@ -73,13 +79,17 @@ async function* readPackages(context: TaskContext, { layers, received }: Package
 }
 
 /** A chunk is only valid until the next one is read. Decrypting a layer verifies it. */
-export async function* readLayers(context: TaskContext, layers: readonly StoredLayer[]): AsyncGenerator<Buffer> {
+export async function* readLayers(context: RebuildContext, layers: readonly StoredLayer[]): AsyncGenerator<Buffer> {
   const { decrypt } = await context.open();
   if (decrypt === undefined) throw new Error('the snapshot has no encrypted layers');
   for (const layer of layers) for await (const chunk of await decrypt(readChunks(layer.path))) yield Buffer.from(chunk);
 }
 
-function inputOf(context: TaskContext, args: readonly string[], { packages, layers, archive }: MergeCall): ToolInput {
+function inputOf(
+  context: RebuildContext,
+  args: readonly string[],
+  { packages, layers, archive }: MergeCall,
+): ToolInput {
   const line = Buffer.from(`${args.join(' ')}\n`);
   if (packages === undefined && layers === undefined) return { bytes: Buffer.concat([line, archive ?? Buffer.of()]) };
   const chunks = async function* (): AsyncGenerator<Uint8Array> {
@@ -99,14 +109,19 @@ export function parseAnswer(stdout: string): MergeAnswer {
   return (kind) => lines.filter((line) => line.startsWith(`${kind} `)).map((line) => line.slice(kind.length + 1));
 }
 
-export function runMerge(context: TaskContext, args: readonly string[], call: MergeCall): Promise<CommandResult> {
+export function runMerge(context: RebuildContext, args: readonly string[], call: MergeCall): Promise<CommandResult> {
   const input = inputOf(context, args, call);
   // A transfer takes as long as the link needs.
   const timeoutMs = 'stream' in input ? undefined : PATIENCE_MS;
   const onLine = (line: string): void => {
     for (const text of parseAnswer(line)('waiting')) context.print(text);
   };
-  return context.run(input, timeoutMs, { isUnmasked: true, isNewLogin: call.isNewLogin, onLine });
+  return context.host.try(script([CALL_MERGE]), input, {
+    timeoutMs,
+    isUnmasked: true,
+    isNewLogin: call.isNewLogin,
+    onLine,
+  });
 }
 
 /**
@@ -114,7 +129,7 @@ export function runMerge(context: TaskContext, args: readonly string[], call: Me
  * @throws EngineError `bad`
  */
 export async function callMerge(
-  context: TaskContext,
+  context: RebuildContext,
   args: readonly string[],
   call: MergeCall = {},
 ): Promise<MergeAnswer> {

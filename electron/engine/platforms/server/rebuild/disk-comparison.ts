@@ -13,13 +13,13 @@ import { type ListedPath, MAX_LISTED_PATHS, unpackListing } from '../../../compa
 import type { MeasuredDisk } from '../../../comparison/host/measured.ts';
 import { notCompared } from '../../../comparison/rows.ts';
 import { dataFolders } from '../../../rebuild/host-facts.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import type { HostAccess } from '../../../snapshots/sources/host-access.ts';
 import { ProductionHost } from '../../../snapshots/sources/production-host.ts';
 import { listDisk } from '../measure/list-disk.ts';
 import { SERVER_SUBJECT } from '../read/subject.ts';
 import { findReversion } from './accepted-version.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const BeforeStart = z.object({
   rows: z.array(ComparisonRow),
@@ -29,7 +29,7 @@ const BeforeStart = z.object({
   reverted: z.array(z.string()).optional(),
 });
 export type BeforeStart = z.infer<typeof BeforeStart>;
-type Place = Pick<TaskContext, 'runDir' | 'snapshot'>;
+type Place = Pick<RebuildContext, 'runDir' | 'snapshot'>;
 
 /** A sandbox, and so the copy of a lost server, shows any larger id as this one. */
 const NOBODY = 65_534;
@@ -47,7 +47,7 @@ export function readDiskComparison(context: Place): BeforeStart {
 
 /** Only the first listing counts, because an earlier attempt has started services. It never stops the rebuild. */
 export async function compareDiskBeforeStart(
-  context: TaskContext,
+  context: RebuildContext,
   listDeviations: () => Promise<DiskSides['deviations']>,
 ): Promise<void> {
   const { comparing, snapshot, signal } = context;
@@ -64,7 +64,7 @@ export async function compareDiskBeforeStart(
   if (!signal.aborted) writeFileDurably(fileOf(context), JSON.stringify({ ...result, reverted }));
 }
 
-function ownerExpectation({ values, isLive }: TaskContext): DiskSides['expectOwner'] {
+function ownerExpectation({ values, isLive }: RebuildContext): DiskSides['expectOwner'] {
   const users = parseIdMap(readValue(values, 'uid_map'));
   const groups = parseIdMap(readValue(values, 'gid_map'));
   const isUnknown = (id: number): boolean => id === NOBODY || (id > NOBODY && !isLive);
@@ -73,7 +73,7 @@ function ownerExpectation({ values, isLive }: TaskContext): DiskSides['expectOwn
 }
 
 async function compareWith(
-  context: TaskContext,
+  context: RebuildContext,
   access: HostAccess,
   disk: MeasuredDisk,
   deviations: DiskSides['deviations'],

@@ -1,11 +1,13 @@
 /** Creates the empty data directories of a server's packaged database servers. */
 import { shellText } from '../../../../contract/quoting.ts';
 import type { DatabaseServer } from '../../../../contract/snapshot.ts';
+import { script } from '../../../databases/core/load-target.ts';
 import { engineOfServer } from '../../../databases/registry.ts';
-import { type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
-import { PATIENCE_MS } from './call-merge.ts';
+import { PATIENCE_MS, ENVIRONMENT } from './call-merge.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { textInput } from '../../../rebuild/host.ts';
 
-export async function initialiseServers({ run }: TaskContext, servers: readonly DatabaseServer[]): Promise<TaskResult> {
+export async function initialiseServers({ host }: RebuildContext, servers: readonly DatabaseServer[]): Promise<void> {
   const scripts = servers.flatMap((server) => {
     const { packaged } = engineOfServer(server).server;
     const { data_directory: folder, version, engine } = server;
@@ -13,10 +15,12 @@ export async function initialiseServers({ run }: TaskContext, servers: readonly 
     const args = [folder, engine, String(Number.parseInt(version ?? '', 10))].map(shellText).join(' ');
     return `(set -- ${args}\n${packaged.initialise}\n) </dev/null\n`;
   });
-  return scripts.length === 0 ? {} : resultOf(await run({ bytes: Buffer.from(scripts.join('')) }, PATIENCE_MS));
+  if (scripts.length === 0) return;
+  const title = 'Create the data directories of the database servers';
+  await host.run(title, script([...ENVIRONMENT, 'sh -es']), textInput(scripts.join('')), { timeoutMs: PATIENCE_MS });
 }
 
-export const initialiseDatabases: RebuildTask = (context) => {
+export function initialiseDatabases(context: RebuildContext): Promise<void> {
   const servers = context.snapshot().database_servers.filter(({ standby_of: primary }) => primary === undefined);
   return initialiseServers(context, servers);
-};
+}

@@ -11,13 +11,14 @@ import { SMTP } from './releases.ts';
 import { serverOf, STATE_FOLDER, swapFilesOf } from './server-snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
-import type { RebuildTask } from '../../../rebuild/task.ts';
 import { inspectionScript, HostFacts, dataFolders } from '../../../rebuild/host-facts.ts';
 import { SERVER_LIMITS } from '../../../../contract/server-storage.ts';
 import { isPackagedDirectory } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { copiedServersOf } from '../../../snapshots/checks/copied-servers.ts';
 import { grepPatternOf } from '../name-patterns.ts';
 import { AGENTS } from '../not-restored.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { RebuildProblem } from '../../../rebuild/host.ts';
 
 const INSPECT = scriptFile(new URL('./inspect-server.sh', import.meta.url));
 /** A provider's image may have a login of its own beside the operator's. */
@@ -66,21 +67,24 @@ function findObstacle(inspected: Inspected): Obstacle | null {
   };
 }
 
-export const selectExtent: RebuildTask = async (context) => {
-  if (!context.isLive) return { captures: { jobs_only: 'false' } };
+/** A target that cannot be merged into only gets the jobs. */
+export async function selectExtent(context: RebuildContext): Promise<void> {
+  if (!context.isLive) return context.capture({ jobs_only: 'false' });
+  await context.begin("Find out whether the target is unused, and has production's release");
   const snapshot = context.snapshot();
-  const answer = await context.run({ bytes: Buffer.from(inspectionScript(snapshot, inspectServer(snapshot))) });
+  const answer = await context.host.shell(inspectionScript(snapshot, inspectServer(snapshot)));
   const facts = new HostFacts(answer.stdout);
-  if (!facts.isComplete)
-    return { problem: `The target could not be inspected. ${answer.error}`, captures: { jobs_only: 'true' } };
+  if (!facts.isComplete) {
+    context.capture({ jobs_only: 'true' });
+    throw new RebuildProblem(`The target could not be inspected. ${answer.error}`);
+  }
   const obstacle = findObstacle({ ...context, snapshot, facts });
-  const captures = {
+  context.capture({
     jobs_only: String(obstacle !== null),
     jobs_only_warning: obstacle === null ? '' : `${obstacle.text} ${describeLoss(snapshot)}`,
     missing_services: obstacle === null ? '' : listServices(snapshot).slice(0, MAX_SERVICES).join(' '),
-  };
-  return { captures };
-};
+  });
+}
 
 const listServices = (snapshot: Snapshot): string[] =>
   unitsOf(snapshot).flatMap(({ name, is_running }) => (is_running ? name : []));

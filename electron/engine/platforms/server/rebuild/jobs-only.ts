@@ -2,17 +2,17 @@
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { splitMembers } from '../../../backups/formats/tar/tar-members.ts';
 import { ByteSource } from '../../../backups/layers/byte-source.ts';
-import { installTasks } from '../../../rebuild/install-tasks.ts';
-import { type RebuildTask, resultOf, type SomeRunners, type TaskContext } from '../../../rebuild/task.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { script } from '../../../databases/core/load-target.ts';
 import { isInside } from '../../../snapshots/sources/host-files.ts';
 import { listStoredLayers } from '../../../snapshots/store/layer-images.ts';
-import { JOBS } from '../../jobs/rebuild/tasks.ts';
-import { createAccounts, createGroups } from '../../systemd/rebuild/accounts.ts';
+import { createAccounts } from '../../systemd/rebuild/accounts.ts';
 import { END_OF_ARCHIVE, readLayers } from './call-merge.ts';
 import { serverOf } from './server-snapshot.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { JOBS } from '../../jobs/rebuild/rebuild-jobs.ts';
 
-export const isJobsOnly = ({ values }: TaskContext): boolean => findValue(values, 'jobs_only') === 'true';
+export const isJobsOnly = ({ values }: RebuildContext): boolean => findValue(values, 'jobs_only') === 'true';
 
 const pathsOfJobs = (snapshot: Snapshot): string[] =>
   serverOf(snapshot).jobs.flatMap(({ file, files }) => [file, ...files]);
@@ -33,23 +33,24 @@ function asHostJobs(snapshot: Snapshot): Snapshot {
   return { ...snapshot, runtime, files, images: [], data: [] };
 }
 
-function forJobs(task: RebuildTask): RebuildTask {
-  return (context) => {
-    const snapshot = asHostJobs(context.snapshot());
-    const paths = new Set(snapshot.files.map(({ path }) => path));
-    const open: TaskContext['open'] = async () => {
-      const opened = await context.open();
-      return { ...opened, files: opened.files.filter(({ path }) => paths.has(path)) };
-    };
-    return task({ ...context, snapshot: () => snapshot, open });
+function forJobs(context: RebuildContext): RebuildContext {
+  const snapshot = asHostJobs(context.snapshot());
+  const paths = new Set(snapshot.files.map(({ path }) => path));
+  const open: RebuildContext['open'] = async () => {
+    const opened = await context.open();
+    return { ...opened, files: opened.files.filter(({ path }) => paths.has(path)) };
   };
+  return { ...context, snapshot: () => snapshot, open };
 }
 
-export const extractJobPrograms: RebuildTask = async (context) => {
+export const installJobs = (context: RebuildContext): Promise<void> => JOBS.install(forJobs(context));
+
+export async function installJobPrograms(context: RebuildContext): Promise<void> {
+  await createAccounts(forJobs(context));
   const snapshot = context.snapshot();
   const programs = pathsOfJobs(snapshot).filter((path) => !snapshot.files.some((file) => file.path === path));
   const layers = listStoredLayers(context.store.images, snapshot).filter(({ kind }) => kind === 'files');
-  if (programs.length === 0) return {};
+  if (programs.length === 0) return;
   const readMembers = () => splitMembers(new ByteSource(readLayers(context, layers)));
   const isWanted = (path: string): boolean => programs.some((program) => isInside(path.slice(1), program));
   // A hard link needs the file that it refers to.
@@ -59,15 +60,6 @@ export const extractJobPrograms: RebuildTask = async (context) => {
     for await (const { path, bytes } of readMembers()) if (isWanted(path)) yield bytes;
     yield END_OF_ARCHIVE;
   };
-  return resultOf(await context.run({ stream: input() }));
-};
-
-const INSTALL = installTasks(JOBS);
-
-export const JOBS_ONLY_TASKS: SomeRunners = {
-  'systemd-groups': forJobs(createGroups),
-  'systemd-accounts': forJobs(createAccounts),
-  folders: forJobs(INSTALL.folders),
-  'keep-files': forJobs(INSTALL['keep-files']),
-  files: forJobs(INSTALL.files),
-};
+  const extract = script(['umask 022', 'tar -x -p --skip-old-files -f - -C /']);
+  await context.host.run("Extract the jobs' programs that the target lacks", extract, { stream: input() });
+}

@@ -2,14 +2,14 @@
 import { shellWord } from '../../../../contract/quoting.ts';
 import type { PausedJob } from '../../../../contract/rebuild.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { listUserTimers, mayHaveUserJobs } from '../user-units.ts';
 import { listSchedulers } from '../schedulers.ts';
-import { JOBS } from '../../jobs/rebuild/tasks.ts';
-import { SYSTEMD } from '../../systemd/rebuild/tasks.ts';
 import { serverOf, STATE_FOLDER } from './server-snapshot.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { pauseFile } from '../../../runbooks/system-file/rebuild/paused-services.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { JOBS } from '../../jobs/rebuild/rebuild-jobs.ts';
+import { SYSTEMD } from '../../systemd/rebuild/rebuild-services.ts';
 
 export const SMTP = 25;
 
@@ -28,7 +28,7 @@ const releaseScheduler = (unit: string): string =>
 export const hasMailServer = ({ workloads }: Snapshot): boolean =>
   workloads.some(({ ports }) => ports.some(({ port }) => port === SMTP));
 
-export function listPaused(context: TaskContext): PausedJob[] {
+export function listPaused(context: RebuildContext): PausedJob[] {
   if (isJobsOnly(context)) return JOBS.paused(context);
   const snapshot = context.snapshot();
   const paused = [...SYSTEMD.paused(context), ...JOBS.paused(context)];

@@ -6,12 +6,12 @@ import type { Snapshot, SnapshotCertificate } from '../../../../contract/snapsho
 import { formatUtcDateTime, iso } from '../../../../contract/wording.ts';
 import { readCertificates, validityOf } from '../../../checks/readiness/certificates.ts';
 import { serverCertificate } from '../../../checks/readiness/judge-certificate.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { findDueCertificates, isDueForRenewal } from '../../../snapshots/checks/judge-tls.ts';
 import { releaseScriptOf } from '../../jobs/paused-state.ts';
 import { isJobsOnly } from './jobs-only.ts';
 import { serverOf } from './server-snapshot.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 interface Runnable extends Pick<HostJob, 'name' | 'files'> {
   /** Its name, and those of its scripts and programs. */
@@ -53,25 +53,26 @@ function findRenewalJob(
 }
 
 /** Returns when the certificate on the server expires, or null if it is still due or cannot be read. */
-async function readRenewed({ run, clock }: TaskContext, path: string): Promise<number | null> {
+async function readRenewed({ host, clock }: RebuildContext, path: string): Promise<number | null> {
   // The file may also have the private key.
   const script = `sed -n '/^-----BEGIN CERTIFICATE/,/^-----END CERTIFICATE/p' < ${shellWord(path)}\n`;
-  const { stdout } = await run({ bytes: Buffer.from(script) }, TIMEOUT_MS, { isUnmasked: true });
+  const { stdout } = await host.shell(script, { timeoutMs: TIMEOUT_MS, isUnmasked: true });
   const leaf = serverCertificate(await readCertificates(Buffer.from(stdout)).catch(() => []));
   const now = clock.now();
   return leaf === undefined || isDueForRenewal(leaf, now) ? null : validityOf(leaf, now).to * 1000;
 }
 
 /** A failure does not stop the recovery, because an ACME client may only succeed after the DNS change. */
-async function runJob({ run, print }: TaskContext, { name, command }: Runnable): Promise<void> {
+async function runJob({ host, print }: RebuildContext, { name, command }: Runnable): Promise<void> {
   // Its output can quote a secret.
-  const { ok } = await run({ bytes: Buffer.from(`${command} < /dev/null\n`) }, TIMEOUT_MS);
+  const { ok } = await host.shell(`${command} < /dev/null`, { timeoutMs: TIMEOUT_MS });
   print(ok ? `The job ${name} was run.` : `Warning: ${name} failed. To see the cause, run on the server: ${command}`);
 }
 
-export const renewCertificates: RebuildTask = async (context) => {
+export async function renewCertificates(context: RebuildContext): Promise<void> {
   const { values, clock, print } = context;
-  if (!context.isLive || isJobsOnly(context)) return { captures: { renewed_certificates: '', renewal_jobs: '' } };
+  if (!context.isLive || isJobsOnly(context)) return;
+  await context.begin('Renew the expiring certificates, if that was asked for');
   const snapshot = context.snapshot();
   const asked: string[] = readValue(values, 'renew').match(/[^\s,]+/gu) ?? [];
   const due = await findDueCertificates(snapshot, clock.now());
@@ -98,5 +99,5 @@ export const renewCertificates: RebuildTask = async (context) => {
   }
   const offered = [...jobs.keys()].filter((name) => !selected.has(name)).join(', ');
   if (offered !== '') print(`To renew it with ${offered}, set the parameter renew to ${RENEW_DUE}.`);
-  return { captures: { renewed_certificates: renewed.join('\n'), renewal_jobs: offered } };
-};
+  context.capture({ renewed_certificates: renewed.join('\n'), renewal_jobs: offered });
+}

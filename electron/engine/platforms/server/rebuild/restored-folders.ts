@@ -1,8 +1,8 @@
 /** Lists the folders that hold only the server's own restored files. /etc is left out, because the snapshot has its text. */
-import type { TaskContext } from '../../../rebuild/task.ts';
 import { isJobsOnly } from './jobs-only.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
-export async function listRestoredFolders(context: TaskContext): Promise<string[]> {
+export async function listRestoredFolders(context: RebuildContext): Promise<string[]> {
   if (isJobsOnly(context)) return [];
   const { parts = [] } = context.snapshot().storage ?? {};
   const paths = parts

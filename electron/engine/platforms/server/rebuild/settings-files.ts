@@ -1,15 +1,15 @@
 /** Adapts production's settings to the new server, and pauses its jobs. No side effects. */
 import { posix } from 'node:path';
 import { engineOfServer } from '../../../databases/registry.ts';
-import type { HostPlatform } from '../../../rebuild/platform.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
 import { withPauses } from '../../jobs/crontab.ts';
 import { listInstalledFiles } from '../../jobs/rebuild/installed-files.ts';
-import { findSharedPaths } from '../../jobs/rebuild/tasks.ts';
 import { ACCOUNT_FILES } from '../account-files.ts';
 import { pathMatcher } from '../name-patterns.ts';
 import { OWN_PATHS } from '../not-restored.ts';
 import { serverOf } from './server-snapshot.ts';
+import { findSharedPaths } from '../../jobs/rebuild/rebuild-jobs.ts';
+import type { SelectFiles } from '../../../rebuild/install-files.ts';
 
 /** A job may have named one of these. */
 const matchUninstalled = pathMatcher([...OWN_PATHS, ...ACCOUNT_FILES.map((name) => `/etc/${name}`)]);
@@ -21,7 +21,7 @@ function withoutActiveJobs(file: ConfigFile): ConfigFile {
   return kind === 'file' && isCrontab ? { ...file, content: withPauses(path, content, () => undefined) } : file;
 }
 
-export const listSettings: HostPlatform['files'] = (context, opened) => {
+export const listSettings: SelectFiles = (context, opened) => {
   const snapshot = context.snapshot();
   const timers = serverOf(snapshot).jobs.map(({ unit }) => unit);
   const startsTimer = (path: string): boolean => path.includes('.wants/') && timers.includes(posix.basename(path));

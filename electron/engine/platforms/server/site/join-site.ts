@@ -4,22 +4,18 @@ import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { BaselineStore } from '../../../comparison/store.ts';
 import {
   type AddressMap,
-  parseAddressMap,
   reachedAddresses,
   replaceAddresses,
   hasAddress,
   textOf,
+  addressesOf,
 } from '../../../rebuild/addresses.ts';
-import type { RebuildTask, TaskContext } from '../../../rebuild/task.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { isLoopback } from '../../../base/platform/socket-address.ts';
 import { callMerge } from '../rebuild/call-merge.ts';
 import { isJobsOnly } from '../rebuild/jobs-only.ts';
 import { moveKnownHosts, type ReplacedServer, type SiteMoves } from './known-hosts.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
-
-export const addressesOf = ({ values }: TaskContext): AddressMap =>
-  parseAddressMap(readValue(values, 'address_map')) ?? {};
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** sshd is one of the server's own units, so only the baseline has its ports. */
 function listPorts(dataDir: string, system: string): number[] {
@@ -27,7 +23,7 @@ function listPorts(dataDir: string, system: string): number[] {
   return [...new Set(ports?.map(({ port }) => port))];
 }
 
-function listReplacedServers({ records, store }: TaskContext): ReplacedServer[] {
+function listReplacedServers({ records, store }: RebuildContext): ReplacedServer[] {
   return (records?.listNewHostKeys() ?? []).map(({ system, key }) => {
     // A server that has been cut over may already have a snapshot of its new host.
     const snapshots = store.list(system);
@@ -40,7 +36,7 @@ function listReplacedServers({ records, store }: TaskContext): ReplacedServer[] 
   });
 }
 
-async function adaptLogins(context: TaskContext): Promise<void> {
+async function adaptLogins(context: RebuildContext): Promise<void> {
   const { records, snapshot } = context;
   const moves: SiteMoves = {
     addresses: addressesOf(context),
@@ -62,7 +58,7 @@ async function adaptLogins(context: TaskContext): Promise<void> {
   if (changed.length > 0) await callMerge(context, ['replace-logins'], { archive: Buffer.from(changed.join('')) });
 }
 
-async function adaptCompiledFiles(context: TaskContext): Promise<void> {
+async function adaptCompiledFiles(context: RebuildContext): Promise<void> {
   const addresses = addressesOf(context);
   if (Object.keys(addresses).length === 0) return;
   const { tables, actionItems } = findCompiledFiles((await context.open()).files, addresses);
@@ -76,7 +72,7 @@ function usesOwnDns({ links }: Snapshot, site: readonly Snapshot[]): boolean {
   return links?.resolver?.servers.some((server) => isLoopback(server) || addresses.includes(server)) === true;
 }
 
-async function adaptResolver(context: TaskContext): Promise<void> {
+async function adaptResolver(context: RebuildContext): Promise<void> {
   const { store, snapshot, isLive } = context;
   const addresses = addressesOf(context);
   const { servers = [], search = [] } = snapshot().links?.resolver ?? {};
@@ -93,13 +89,13 @@ async function adaptResolver(context: TaskContext): Promise<void> {
 }
 
 /** It runs just before the services start. Until then, a restore may need the target's own resolver. */
-export const joinSite: RebuildTask = async (context) => {
-  if (isJobsOnly(context)) return {};
+export async function joinSite(context: RebuildContext): Promise<void> {
+  if (isJobsOnly(context)) return;
+  await context.begin('Point the resolver and the SSH logins at the other servers');
   await adaptLogins(context);
   await adaptCompiledFiles(context);
   await adaptResolver(context);
-  return {};
-};
+}
 
 const POSTFIX_TABLE = /^(\/etc\/postfix[^/]*\/.+)\.(db|lmdb|cdb)$/u;
 

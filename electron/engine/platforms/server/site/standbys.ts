@@ -4,14 +4,16 @@ import type { DatabaseServer } from '../../../../contract/snapshot.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import { ADDRESSING } from '../../../../contract/databases.ts';
 import type { DatabaseReading } from '../../../databases/core/database-reading.ts';
+import { script } from '../../../databases/core/load-target.ts';
 import { databaseOf, engineOfServer } from '../../../databases/registry.ts';
-import { replaceAddresses } from '../../../rebuild/addresses.ts';
-import type { RebuildTask, TaskContext, TaskResult } from '../../../rebuild/task.ts';
+import { replaceAddresses, addressesOf } from '../../../rebuild/addresses.ts';
 import { isOnHostOf } from '../../../snapshots/links/provides.ts';
 import { type Address, isLocal } from '../../links/server-map.ts';
 import { initialiseServers } from '../rebuild/initialise-databases.ts';
 import { isJobsOnly } from '../rebuild/jobs-only.ts';
-import { addressesOf } from './join-site.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { textInput, RebuildProblem } from '../../../rebuild/host.ts';
+import { ENVIRONMENT } from '../rebuild/call-merge.ts';
 
 const SOURCE = 'the settings of its standby';
 
@@ -45,15 +47,16 @@ export function listPrimaries(servers: readonly DatabaseServer[]): Need[] {
 }
 
 /** A rehearsal only has the servers that are systems. */
-function hasPrimary({ store, snapshot }: TaskContext, host: string): boolean {
+function hasPrimary({ store, snapshot }: RebuildContext, host: string): boolean {
   const need = needsOf(snapshot()).find(({ at }) => 'host' in at && at.host === host);
   const systems = store.systems().flatMap((system) => store.latest(system) ?? []);
   return isLocal(host) || (need !== undefined && systems.some((other) => isOnHostOf(need, snapshot(), other)));
 }
 
-async function seed(context: TaskContext, server: DatabaseServer, primary: Address): Promise<TaskResult> {
-  const { open, run, print, isLive } = context;
+async function seed(context: RebuildContext, server: DatabaseServer, primary: Address): Promise<void> {
+  const { open, host, print, isLive } = context;
   const { id } = server;
+  await context.begin(`Seed the standby ${id} from its primary`);
   const adapt = (text: string): string => replaceAddresses(text, addressesOf(context));
   const address = adapt(formatHostPort(primary));
   if (!isLive && !hasPrimary(context, primary.host)) {
@@ -61,21 +64,17 @@ async function seed(context: TaskContext, server: DatabaseServer, primary: Addre
     return initialiseServers(context, [server]);
   }
   const settings = (await open()).values.database_accounts[id]?.settings ?? '';
-  const script = engineOfServer(server).server.packaged?.seedStandby?.(server, settings, adapt) ?? '';
-  const { ok, error } = await run({ bytes: Buffer.from(`{\n${script}\n} </dev/null\n`) });
+  const seeding = engineOfServer(server).server.packaged?.seedStandby?.(server, settings, adapt) ?? '';
+  const { ok, error } = await host.try(script([...ENVIRONMENT, 'sh -s']), textInput(`{\n${seeding}\n} </dev/null`));
   if (!ok)
-    return {
-      problem: `The standby ${id} could not be seeded from ${address}. ${error} Let the primary admit this server, then retry.`,
-    };
+    throw new RebuildProblem(
+      `The standby ${id} could not be seeded from ${address}. ${error} Let the primary admit this server, then retry.`,
+    );
   print(`The standby ${id} streams from ${address}.`);
-  return {};
 }
 
-export const seedStandbys: RebuildTask = async (context) => {
-  if (isJobsOnly(context)) return {};
-  for (const server of context.snapshot().database_servers) {
-    const result = server.standby_of === undefined ? {} : await seed(context, server, server.standby_of);
-    if (result.problem !== undefined) return result;
-  }
-  return {};
-};
+export async function seedStandbys(context: RebuildContext): Promise<void> {
+  if (isJobsOnly(context)) return;
+  for (const server of context.snapshot().database_servers)
+    if (server.standby_of !== undefined) await seed(context, server, server.standby_of);
+}

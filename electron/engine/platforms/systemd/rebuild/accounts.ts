@@ -1,55 +1,55 @@
 /** Creates the accounts of a snapshot. Each keeps its id if that is free, and its files follow it by name. */
 import { formatIdMap, parseIdMap } from '../../../restore/staging/id-map.ts';
 import type { ConfigFile } from '../../../snapshots/store/source.ts';
-import { nulSeparated, type RebuildTask, resultOf, type TaskContext, type TaskResult } from '../../../rebuild/task.ts';
 import { runtimeFacts } from '../../../runbooks/system-file/platforms/models.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
-import { GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/rebuild/rebuild-target.ts';
+import { scriptFile } from '../../../base/shell/script-file.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { inTurn } from '../../../rebuild/host-queues.ts';
+import { nulSeparated, forEachInput, RebuildProblem } from '../../../rebuild/host.ts';
+import { readValue, GROUP_MAP, USER_MAP } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 export const SANDBOX_IDS = 65_536;
 
+const CREATE = {
+  group: forEachInput(2, [scriptFile(new URL('./create-group.sh', import.meta.url))]),
+  account: forEachInput(6, [scriptFile(new URL('./create-account.sh', import.meta.url))]),
+};
+
+/** Returns the map from the old ids to the new ones. */
 async function create(
-  { run, print, isLive }: TaskContext,
-  capture: string,
-  kind: string,
+  { host, print, isLive }: RebuildContext,
+  kind: keyof typeof CREATE,
   wanted: readonly { name: string; id: number; more: string[] }[],
-): Promise<TaskResult> {
+): Promise<string> {
   // Id 0 is always taken, so the host picks one that the sandbox has.
   const words = wanted.flatMap(({ name, id, more }) => [name, String(isLive || id < SANDBOX_IDS ? id : 0), ...more]);
-  const result = await run(nulSeparated(words));
-  if (!result.ok) return resultOf(result);
-  const rows = result.stdout.split('\n').map((line) => line.split(':'));
+  const { stdout } = await host.run(`Create missing ${kind}s`, CREATE[kind], nulSeparated(words));
+  const rows = stdout.split('\n').map((line) => line.split(':'));
   const ids = new Map([[0, 0]]);
   for (const { name, id } of wanted) {
     const now = Number(rows.find(([one]) => one === name)?.[2]);
-    if (!Number.isInteger(now)) return { problem: `The ${kind} ${name} was not created. Create it, and retry.` };
+    if (!Number.isInteger(now)) throw new RebuildProblem(`The ${kind} ${name} was not created. Create it, and retry.`);
     print(`The ${kind} ${name} has the id ${now}${now === id ? '' : `, instead of ${id} on the old host`}.`);
     ids.set(id, now);
   }
-  return { captures: { [capture]: formatIdMap(ids) } };
+  return formatIdMap(ids);
 }
 
-export const createGroups: RebuildTask = (context) =>
-  create(
-    context,
-    GROUP_MAP,
-    'group',
-    (runtimeFacts(context.snapshot()).groups ?? []).map(({ name, gid }) => ({ name, id: gid, more: [] })),
-  );
+export function createAccounts(context: RebuildContext): Promise<void> {
+  const facts = runtimeFacts(context.snapshot());
+  const groups = (facts.groups ?? []).map(({ name, gid }) => ({ name, id: gid, more: [] }));
+  const accounts = (facts.accounts ?? []).map(({ name, uid, group, groups: others, home, shell }) => ({
+    name,
+    id: uid,
+    more: [group, others.join(','), home, shell],
+  }));
+  return inTurn(context, 'accounts', async () => {
+    context.capture({ [GROUP_MAP]: await create(context, 'group', groups) });
+    context.capture({ [USER_MAP]: await create(context, 'account', accounts) });
+  });
+}
 
-export const createAccounts: RebuildTask = (context) =>
-  create(
-    context,
-    USER_MAP,
-    'account',
-    (runtimeFacts(context.snapshot()).accounts ?? []).map(({ name, uid, group, groups, home, shell }) => ({
-      name,
-      id: uid,
-      more: [group, groups.join(','), home, shell],
-    })),
-  );
-
-export function withNewOwners({ values }: Pick<TaskContext, 'values'>, files: readonly ConfigFile[]): ConfigFile[] {
+export function withNewOwners({ values }: Pick<RebuildContext, 'values'>, files: readonly ConfigFile[]): ConfigFile[] {
   const users = parseIdMap(readValue(values, USER_MAP));
   const groups = parseIdMap(readValue(values, GROUP_MAP));
   return files.map((file) => ({

@@ -7,8 +7,8 @@ import { keptLines, textOfSettings } from '../../../databases/core/settings-file
 import { archivingJobOf, planArchiveRelease } from '../../../databases/postgres/archive-release.ts';
 import { PACKAGED_POSTGRES } from '../../../databases/postgres/packaged.ts';
 import { readStoredSettings } from '../../../databases/postgres/stored-settings.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import type { OpenedSnapshot } from '../../../snapshots/store/source.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** ALTER SYSTEM overrides the files, and `conf.d` is included at the end of the main file. */
 function findArchiveCommand({ files, values }: OpenedSnapshot, { id }: DatabaseServer): string | null {
@@ -24,7 +24,7 @@ function findArchiveCommand({ files, values }: OpenedSnapshot, { id }: DatabaseS
 }
 
 export async function withArchiveChecks(
-  { snapshot, open, values }: TaskContext,
+  { snapshot, open, values }: RebuildContext,
   given: readonly PausedJob[],
 ): Promise<{ paused: PausedJob[]; actionItems: string[] }> {
   const paused: PausedJob[] = [];

@@ -11,9 +11,9 @@ import type { RunTool } from '../../../base/tool/tool.ts';
 import type { ReadinessReport, CheckResult } from '../../../../contract/readiness.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
-import type { RebuildRecords } from '../../../rebuild/task.ts';
 import type { RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
+import type { RebuildRecords } from '../../../rebuild/context.ts';
 
 type Params = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 /**
  * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
  */
-import { stageRequestOf } from '../../../../contract/step.ts';
+import { stageRequestOf, hasHealthActions } from '../../../../contract/step.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-target.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import { rememberSystemTitle } from '../../../../contract/wording.ts';
@@ -13,7 +13,7 @@ import { viewRun } from '../state/view.ts';
 import { type RunViewSources, type StepProgress, viewStepProgress } from '../state/view-step.ts';
 import type { JournalReader } from '../../../audit-log/journal/journal.ts';
 import { type SecretStore, TYPED_BY_PERSON } from '../../../base/secrets/secret.ts';
-import { Assertion } from '../../../../contract/assertion.ts';
+import { Assertion, Argv } from '../../../../contract/assertion.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { rowsOf, tableOf } from '../../../runbooks/format/table-rows.ts';
 import { physicalFactsOf } from '../rules/physical-restore.ts';
@@ -48,9 +48,10 @@ import { findingsOfComparison } from '../../../findings/of-comparison.ts';
 import { findProbeSecrets } from '../steps/step-probe.ts';
 import { describeUnrestored } from '../../../../contract/recovery-time.ts';
 import { findJobsOnlyCheck, listLeftOut } from '../state/unrestored.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listAtStepParams } from '../state/step-parameters.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
+import type { BlobReference } from '../../../../contract/run/events.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 export interface RunViewSource {
   runState: RunState;
@@ -226,6 +227,7 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     preview: (step) => preview(run, step, shownNames(step.plan.scope)),
     rows(step) {
       const { block, scope } = step.plan;
+      if (step.rowsBegun.length > 0 && !hasHealthActions(block)) return { rows: rowsInJournal(run, step) };
       return rowsOf(block).length === 0 ? {} : { rows: rowsShown(run, step, shownNames(scope), describedNames(scope)) };
     },
     environment: (step) => environmentShown(run, step, shownNames(step.plan.scope)),
@@ -338,6 +340,18 @@ function rowsShown(
           : preview(run, step, described),
       env: environmentShown(run, step, names),
     }));
+}
+
+const loadedCommands = new WeakMap<BlobReference, string[][]>();
+
+function rowsInJournal(run: RunViewSource, { rowsBegun, rowsDone }: StepState): RunView['steps'][number]['rows'] {
+  const load = (blob: BlobReference): string[][] =>
+    Argv.array().parse(JSON.parse(readBlobText(run.journal.blobs, blob.sha256) ?? '[]'));
+  // An action without a command of its own only appears until it has one.
+  return rowsBegun
+    .map(({ row, commands }) => ({ name: row, commands: loadedCommands.getOrInsertComputed(commands, load) }))
+    .filter(({ name, commands }, index, all) => commands.length > 0 || all[index + 1]?.name !== name)
+    .map((row) => ({ ...row, done: rowsDone.includes(row.name), values: {}, env: {} }));
 }
 
 function environmentShown(

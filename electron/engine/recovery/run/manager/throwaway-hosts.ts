@@ -17,7 +17,7 @@ import { readNewSites, type SiteJournal } from '../../incident/new-sites.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { isRebuild } from '../../../../contract/step.ts';
 import { isOnCluster } from '../../../../contract/system.ts';
-import { findUnconfinable } from '../../../platforms/kubernetes/steps/controllers.ts';
+import { findUnconfinable } from '../../../platforms/kubernetes/controllers.ts';
 
 type Laptop = Pick<RunManagerDeps, 'dataDir' | 'processEnv' | 'runTool' | 'folderJournal'> & { journal: SiteJournal };
 

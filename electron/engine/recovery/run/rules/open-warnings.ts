@@ -10,8 +10,8 @@ import { describeStaleRestorePoint, listStaleRestorePoints } from './stale-resto
 import { describeUnusedWork } from './unused-work.ts';
 import { ATTRIBUTES_LOST, ATTRIBUTES_OUTCOME } from '../../../../contract/run/lost-attributes.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { findValue, readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { findJobsOnlyCheck } from '../state/unrestored.ts';
+import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 export function listOpenWarnings(runState: RunState): string[] {
   const unexamined = runState.order.flatMap(({ captures }) => captures[UNEXAMINED] ?? []);

@@ -5,8 +5,13 @@ import type { RunCoverage } from '../../../../contract/recovery-time.ts';
 import { sum } from '../../../../contract/sum.ts';
 import type { SentData } from '../../../../contract/transfer-forecast.ts';
 import { comparisonOf, type RunState, stepAndCallers, type StepState } from './state.ts';
-import { actionsOf, isRebuild as rebuilds } from '../../../../contract/step.ts';
-import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
+import {
+  actionsOf,
+  isRebuild as rebuilds,
+  stageRequestOf,
+  sendsImagesToCluster,
+  capturesOf,
+} from '../../../../contract/step.ts';
 import {
   healthCheckOf,
   isHealthCheck,
@@ -18,6 +23,8 @@ import {
 import { lacksServer, listUnrestored } from './unrestored.ts';
 import { purposeOfVerb, SCRIPT_NOUNS } from '../../../../contract/team-scripts.ts';
 import { summariseWalk } from './walk.ts';
+import { isVeleroPath } from '../../../../contract/velero.ts';
+import { FIND_IN_VELERO } from '../../../runbooks/system-file/cluster/velero-actions.ts';
 
 /** A call is represented by its steps. The others take no machine time. */
 const NO_WORK: ReadonlySet<string> = new Set(['call', 'approve', 'decide', 'notify']);
@@ -60,12 +67,12 @@ function isUnread({ captures, rowsDone, exitCodes, fault, plan: { block } }: Ste
 export function showsSystemFault(step: StepEnd): boolean {
   const { state, attempts, missing, stopped, captures, isLinkLost } = step;
   const { block } = step.plan;
-  const actions = actionsOf(block);
+  const lacksVelero = isVeleroPath(stageRequestOf(block)?.backup.only) && !step.rowsDone.includes(FIND_IN_VELERO);
   const isOfTarget =
     block.at?.verb === 'check-target' ||
-    actions.some((action) => hasTask(action, 'cluster-push')) ||
-    actions.some((action) => hasTask(action, 'velero-find') && !step.rowsDone.includes(action.title)) ||
-    (actions.some((action) => hasTask(action, 'cluster-isolate')) && !(IS_ISOLATED in captures));
+    sendsImagesToCluster(block) ||
+    lacksVelero ||
+    (IS_ISOLATED in capturesOf(block) && !(IS_ISOLATED in captures));
   const hasBegun = !isOfTarget && !isLinkLost && !isUnread(step);
   return (state === 'failed' || state === 'overridden') && attempts > 0 && missing.length === 0 && !stopped && hasBegun;
 }

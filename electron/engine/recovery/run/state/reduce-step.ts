@@ -1,5 +1,5 @@
 /** The reducer for step events. */
-import { startsOver } from '../../../../contract/step.ts';
+import { startsOver, isEngineStep } from '../../../../contract/step.ts';
 import { recordSentMessage } from './cadence.ts';
 import type { BlobReference, RunEventOf, RunEvent } from '../../../../contract/run/events.ts';
 import { goesByStages, hasAttendedStages, isStageRunning, pauseStage, startStage } from './stage-pace.ts';
@@ -44,6 +44,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return applyIntent(run, step, event.data, at);
     case 'step.row-intent':
       step.quietSince = null;
+      if (isEngineStep(step.plan.block)) step.rowsBegun = [...step.rowsBegun, event.data];
       return;
     case 'step.row-done':
       step.rowsDone = [...step.rowsDone, event.data.row];
@@ -313,6 +314,7 @@ function applyIntent(run: RunState, step: StepState, data: RunEventOf<'step.inte
     step.attempts = Math.max(step.attempts, data.attempt);
     if (startsOver(step.plan.block)) step.rowsDone = [];
     Object.assign(step, {
+      rowsBegun: [],
       exitCodes: [],
       said: null,
       fault: null,
@@ -497,6 +499,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
     walked: null,
     called: null,
     rowsDone: [],
+    rowsBegun: [],
     hasFailed: false,
     byHand: null,
     pasted: null,

@@ -109,6 +109,7 @@ export interface StepState {
   output: BlobReference | null;
   commands: InlineOrBlob<string[][]> | null;
   rowsDone: readonly string[];
+  rowsBegun: readonly { row: string; commands: BlobReference }[]; // the intents of the last attempt of a rebuild step
   repeated: boolean; // its result no longer existed when the run was resumed
   missing: readonly string[]; // programs not found on the last attempt
   searched?: readonly string[] | undefined; // folders searched for the first missing program, if none had a match
@@ -281,6 +282,7 @@ export function newStepState(plan: PlannedStep): StepState {
     output: null,
     commands: null,
     rowsDone: [],
+    rowsBegun: [],
     repeated: false,
     missing: [],
     captures: {},

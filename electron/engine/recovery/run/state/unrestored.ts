@@ -1,11 +1,11 @@
 /** Finds what a run was meant to bring back, but has left out. Every result of a run or an incident starts from this. */
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { stageRequestOf } from '../../../../contract/step.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { pathInScope, runbookOf } from './plan.ts';
 import { type RunState, stepAndCallers, type StepState, valuesInScope } from './state.ts';
 import { inputsOf } from './step-inputs.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 interface Restore {
   step: StepState;

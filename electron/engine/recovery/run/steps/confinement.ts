@@ -15,6 +15,7 @@ import { digestOfOwnCommand, isOwnCommand } from '../rules/own-commands.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
+import { isHealthCheck } from '../state/health-results.ts';
 
 const VARIABLE_NAME = /(?<=\{\{)[\w.-]+/gu;
 const CONFINED_HINT =
@@ -37,7 +38,9 @@ export function findMissingAgreement(context: RunContext, step: StepState): stri
 }
 
 /** Runs one of the step's commands, such as its main command, a poll or an undo. */
-export async function runForStep(context: RunContext, step: StepState, request: ToolRequest): Promise<ToolOutcome> {
+export async function runForStep(context: RunContext, step: StepState, given: ToolRequest): Promise<ToolOutcome> {
+  const isCheck = isHealthCheck(context.runState, step) && given.letGo === undefined && given.tty === undefined;
+  const request = isCheck ? { ...given, endsLeftovers: true } : given;
   const sandbox = isOwnCommand(context.runState, step) ? sandboxFor(context, step) : null;
   if (sandbox === null) return context.runTool(request);
   const temporary = temporaryFolderOf(context);

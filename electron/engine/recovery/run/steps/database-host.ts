@@ -8,7 +8,6 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { engineOfUnit } from '../../../databases/registry.ts';
 import { modelOf } from '../../../runbooks/system-file/platforms/models.ts';
 import { findServer, isOn } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { isSameHost } from '../../../snapshots/links/provides.ts';
 import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { physicalFactsOf } from '../rules/physical-restore.ts';
@@ -16,6 +15,7 @@ import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
 import { targetPolicyOf } from './target-policy.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /**
  * Returns undefined unless the step restores into the packaged PostgreSQL server of a rebuilt whole server. A single

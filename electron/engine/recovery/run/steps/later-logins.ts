@@ -8,12 +8,12 @@ import { findLaterAccounts } from '../../../databases/mysql/dump/dump-logins.ts'
 import { findLaterLogins } from '../../../databases/postgres/dump/later-logins.ts';
 import { parseAddressMap, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { restoredTargetOf, serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listNames } from '../../../snapshots/links/describe-need.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const FINDERS = new Map([
   ['postgres', findLaterLogins],

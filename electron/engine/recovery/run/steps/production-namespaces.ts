@@ -6,7 +6,7 @@ import { SnapshotCatalog } from '../../../snapshots/store/catalog.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import type { RunContext } from './run-context.ts';
-import { findValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import { findValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** That of a rebuild's snapshot comes first, then the latest. */
 export function findNamespaces(context: RunContext, { plan }: StepState): NamespaceIds[] {

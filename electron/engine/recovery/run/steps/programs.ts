@@ -6,7 +6,7 @@ import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunState, StepState } from '../state/state.ts';
 import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import { withoutUnsetSshOptions } from '../../../../contract/ssh-target.ts';
-import { actionsOf, ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
+import { ownPrograms, type StepBlock, type StepOf } from '../../../../contract/step.ts';
 import { secretNameIn, variablesIn, withoutEmptyOptions } from '../../../base/shell/template.ts';
 import { secretForEnvironment } from '../../../audit-log/credentials/secret-file.ts';
 import { decodeText } from '../../../base/files/decode-text.ts';
@@ -41,10 +41,9 @@ type Programmed = StepOf<'run'> | StepOf<'secret'>;
 
 /** Returns the names of the secrets used by a step's commands, assertions and polls. */
 export function findStepSecrets(block: StepBlock, stages: readonly (readonly string[])[]): string[] {
-  const ofActions =
-    actionsOf(block).length === 0
-      ? []
-      : rowsOf(block).flatMap((row) => findStepSecrets(row.block, ownPrograms(row.block)));
+  const ofActions = rowsOf(block).flatMap(({ action, block: row }) =>
+    action === undefined ? [] : findStepSecrets(row, [...ownPrograms(row), ...(action.work?.samples ?? [])]),
+  );
   const poll = 'wait_until' in block ? (block.wait_until?.run ?? []) : [];
   const texts = [...stages.flat(), ...poll, ...(block.undo?.run ?? [])];
   const stdin = 'stdin' in block && block.stdin !== undefined && 'secret' in block.stdin ? [block.stdin.secret] : [];

@@ -38,8 +38,8 @@ function loginOf(argv: readonly string[]): SshLogin | null {
 export async function waitForRebuiltHost(
   context: RunContext,
   { step: { plan }, signal }: StepExecution,
-  [command = []]: readonly (readonly string[])[],
 ): Promise<void> {
+  const command = fillArgv(actionsOf(plan.block)[0]?.run ?? [], context.templateVariables(plan.scope), {});
   const hostWait = hostWaitOf(context, plan.path);
   if (hostWait === undefined || !hasSshTarget(command)) return;
   const env = context.toolEnvironment(plan.scope);

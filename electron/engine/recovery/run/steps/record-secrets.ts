@@ -1,12 +1,12 @@
 /** After an attack, lists the stolen secrets while the run has the key that can compare their values. */
 import { examineSecrets } from '../../../rebuild/examine-secrets.ts';
-import type { TaskContext } from '../../../rebuild/task.ts';
 import type { RunContext } from './run-context.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
 
 /** A failure must not stop the recovery. The secrets are then listed by name. */
 export async function recordSecrets(
   { runState, secrets }: RunContext,
-  { records, snapshot, open }: TaskContext,
+  { records, snapshot, open }: RebuildContext,
   restoredKeys: ReadonlyMap<string, string>,
 ): Promise<boolean> {
   if (records?.isAttack() !== true) return true;

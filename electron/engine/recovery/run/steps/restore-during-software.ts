@@ -4,7 +4,6 @@
  */
 import { stageRequestOf } from '../../../../contract/step.ts';
 import { type EarlyTarget, restoreAhead } from '../../../restore/step/restore-ahead.ts';
-import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { ResultData } from '../rules/common-events.ts';
 import { willRestore } from '../rules/joint-restores.ts';
 import type { StepState } from '../state/state.ts';
@@ -46,11 +45,8 @@ export async function restoreDuringSoftware(runner: RowRunner, rows: readonly Ro
   const onAbort = (): void => void stop();
   execution.signal.addEventListener('abort', onAbort);
   try {
-    const result = await runner.runAll(rows, (row) => {
-      // The accounts are merged by now, which changes owners, and the target has the package of its backup program.
-      if (hasTask(row.action, 'server-copy-software')) mayStart.resolve(context.runState.mode === 'live');
-      return runner.run(row);
-    });
+    runner.onRestoresAllowed = () => mayStart.resolve(context.runState.mode === 'live');
+    const result = await runner.runAll(rows);
     mayStart.resolve(false);
     if (!result.ok) return result;
     if (isStarting) print('Waiting for the listing of the backup.\n');

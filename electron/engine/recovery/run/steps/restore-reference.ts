@@ -15,10 +15,10 @@ import {
   listingOfTarget,
   type ProductionListing,
 } from '../../../rebuild/production-listing.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { listTargets, observeRestore, type Reference, type RestoreObserver } from './measured-restores.ts';
 import { comparisonOfRun } from './run-comparison.ts';
 import type { RunContext } from './run-context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 interface RestoreReference {
   /** Null if the restored data will not be compared. */
@@ -96,7 +96,7 @@ function loadBaseline(context: RunContext, step: StepState): Reference | null {
   const key = JSON.stringify([scope, readValue(values, 'snapshot_id'), readValue(values, 'restore_point_at')]);
   const known = references.get(context);
   if (known?.key === key) return known.reference;
-  const selected = comparisonOfRun(context, step)?.baseline() ?? null;
+  const selected = comparisonOfRun(context, step, values)?.baseline() ?? null;
   if (selected === null) return null;
   const { system, snapshot } = selected.baseline;
   const reference = { selected, deployment: new SnapshotCatalog(context.dataDir).get(system, snapshot) };

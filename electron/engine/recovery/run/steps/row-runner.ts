@@ -9,7 +9,6 @@ import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { pollUntil } from './evaluate-assertions.ts';
 import type { FolderTurn } from './folder-turn.ts';
 import { type Attempt, judgeProgram, prepareProgram, type ProgramOptions, runPreparedProgram } from './program-step.ts';
-import { executeTaskAction, judgeHealthCommand } from './rebuild-task.ts';
 import { withoutRows } from './open-step-backup.ts';
 import { commandRow, isLeftOut, type RowStep, underRowName } from './row-steps.ts';
 import { reachesHost } from './reaches-host.ts';
@@ -18,11 +17,14 @@ import { discardOutput, storeOutput } from './run-helper.ts';
 import { describeFailures } from './step-result.ts';
 import { verifyWithoutOutput } from './verify-without-output.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
+import { executeEngineWork } from './engine-work.ts';
+import { judgeHealthCommand } from './health-command.ts';
 
 const CLEAN_UP = 'Remove the incomplete data';
 const CLEAN_UP_MS = 60_000;
 
-type Judged = Awaited<ReturnType<typeof judgeProgram>>;
+/** `title` names the part of the row that has failed. */
+type Judged = Awaited<ReturnType<typeof judgeProgram>> & { title?: string | undefined };
 
 /** Connects a row's command to the backup reader. */
 interface RowStreams {
@@ -53,6 +55,8 @@ export class RowRunner {
   readonly sent = { bytes: 0, ms: 0, until: 0 };
   /** Set while a folder is restored. */
   turn: FolderTurn | null = null;
+  /** Set while a rebuild installs its software. */
+  onRestoresAllowed: (() => void) | undefined;
   #size = 0;
 
   constructor(context: RunContext, execution: StepExecution, attempt: number) {
@@ -63,6 +67,10 @@ export class RowRunner {
   }
 
   readonly print = (text: string): void => this.#write(Buffer.from(this.context.redactor().text(text)));
+
+  printHeading(title: string): void {
+    this.print(`${this.#size === 0 ? '' : '\n'}── ${title}\n`);
+  }
 
   isLeftOut(row: RowStep): boolean {
     return isLeftOut(row, this.context.templateVariables(row.step.plan.scope));
@@ -152,7 +160,8 @@ export class RowRunner {
     const prepared = prepareProgram(this.context, execution, streams?.stdin);
     const attempt = { number: this.attempt, prepared };
     try {
-      return await this.#journal(row, prepared.shown, signal, () => this.#judge(row, execution, attempt, streams));
+      const shown = row.action?.work === undefined ? prepared.shown : [];
+      return await this.#journal(row, shown, signal, () => this.#judge(row, execution, attempt, streams));
     } finally {
       prepared.files.remove();
     }
@@ -165,18 +174,18 @@ export class RowRunner {
     work: () => Promise<Judged>,
   ): Promise<ResultData> {
     await this.recordIntent(row.key, shown, signal);
-    this.print(`${this.#size === 0 ? '' : '\n'}── ${row.name}\n`);
-    const { data, results } = await work();
+    this.printHeading(row.name);
+    const { data, results, title = row.name } = await work();
     this.results.push(...underRowName(row.name, results));
-    if (!data.ok) return { ...data, reason: `${row.name}: ${data.reason ?? 'The command failed.'}` };
+    if (!data.ok) return { ...data, reason: `${title}: ${data.reason ?? 'The command failed.'}` };
     await this.recordCaptures(row.key, data.captures, results);
     return data;
   }
 
-  async #judge({ action }: RowStep, execution: StepExecution, attempt: Attempt, streams?: RowStreams): Promise<Judged> {
+  async #judge(row: RowStep, execution: StepExecution, attempt: Attempt, streams?: RowStreams): Promise<Judged> {
     const { context, print } = this;
-    if (action?.task !== undefined)
-      return { data: await executeTaskAction(context, execution, action.task, { attempt, print }), results: [] };
+    const { action } = row;
+    if (action?.work !== undefined) return { ...(await executeEngineWork(this, row, action.work)), results: [] };
     if (action?.rds !== undefined) {
       const { executeRdsAction } = await import('./rds-action.ts');
       const data = await executeRdsAction(context, execution, action.rds, { attempt: attempt.number, print });
@@ -202,7 +211,7 @@ export class RowRunner {
     const { context, print } = this;
     const hides = action?.hides_rows;
     const options: ProgramOptions = {
-      sink: hides === undefined ? this.#rowSink() : discardOutput(),
+      sink: hides === undefined ? this.rowSink() : discardOutput(),
       isUnpublished: true,
       print,
       isBesideReader: streams !== undefined,
@@ -221,7 +230,7 @@ export class RowRunner {
     const outcome = hides === undefined ? printed : withoutRows(printed, hides);
     if (hides !== undefined && !outcome.ok) print(outcome.stderr.text);
     return execution.step.plan.block.at?.verb === 'health-check'
-      ? judgeHealthCommand(context, execution, outcome, { attempt, print }, action?.health_check?.index ?? 0)
+      ? judgeHealthCommand(this, execution, outcome, attempt, action?.health_check?.index ?? 0)
       : judgeProgram(context, execution, attempt, outcome);
   }
 
@@ -248,7 +257,7 @@ export class RowRunner {
   }
 
   /** Keeps the step's output open when a row ends. */
-  #rowSink(): OutputSink {
+  rowSink(): OutputSink {
     return { ...discardOutput(), ready: () => this.output.ready(), write: (bytes) => this.#write(bytes) };
   }
 

@@ -5,6 +5,7 @@ import type { StepAction } from '../../../../contract/step.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
 import { fillForDisplay } from '../../../runbooks/format/fill-for-display.ts';
+import type { RebuildCommand } from '../../../rebuild/host.ts';
 
 export interface RowStep {
   /** The row's identifier in the journal. `name` is the same text with values substituted. */
@@ -33,11 +34,11 @@ export function underRowName(name: string, results: readonly AssertionResult[]):
 }
 
 /** Returns a row for a command that is not one of the step's actions. It has the step's environment and timeout. */
-export function commandRow(step: StepState, name: string, run: string[]): RowStep {
+export function commandRow(step: StepState, name: string, run: string[], env?: RebuildCommand['env']): RowStep {
   const { plan } = step;
   if (plan.block.kind !== 'run') throw new Error(`${plan.path} has no command`);
   const none = { pipe: undefined, stdin: undefined, verify: undefined, capture: undefined, wait_until: undefined };
-  const block = { ...plan.block, ...none, actions: undefined, run };
+  const block = { ...plan.block, ...none, actions: undefined, run, env: { ...plan.block.env, ...env } };
   return { key: name, name, isDone: false, step: { ...step, plan: { ...plan, block } }, action: undefined };
 }
 

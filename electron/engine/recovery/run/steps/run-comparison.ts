@@ -3,7 +3,6 @@ import { type Difference, effectOf, type ProductionComparison } from '../../../.
 import { readAcceptances } from '../../../findings/acceptances.ts';
 import type { SelectedBaseline } from '../../../comparison/store.ts';
 import { selectBaseline } from '../../../rebuild/select-baseline.ts';
-import type { RunComparison } from '../../../rebuild/task.ts';
 import { runbookOf } from '../state/plan.ts';
 import type { StepState } from '../state/state.ts';
 import { rebuiltHostOf } from './rebuilt-host.ts';
@@ -11,7 +10,8 @@ import type { RunContext } from './run-context.ts';
 import { readRestores } from './measured-restores.ts';
 import { modeRule } from '../rules/mode-rules.ts';
 import { actionsOf } from '../../../../contract/step.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
+import type { RunComparison, RebuildContext } from '../../../rebuild/context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 function listCompany(
   { runState }: RunContext,
@@ -28,20 +28,23 @@ function listCompany(
 }
 
 /** Returns undefined if the run does not compare anything. */
-export function comparisonOfRun(context: RunContext, step: StepState): RunComparison | undefined {
+export function comparisonOfRun(
+  context: RunContext,
+  step: StepState,
+  values: RebuildContext['values'],
+): RunComparison | undefined {
   const { scope, path } = step.plan;
   const compare = context.runState.order.find(({ plan }) => plan.scope === scope && plan.block.at?.verb === 'compare');
   // A simulated step still has the command for the live site.
   if (compare === undefined || modeRule(context.runState, compare).do !== 'run') return undefined;
   if (actionsOf(compare.plan.block).length === 0) return undefined;
   const { system } = runbookOf(context.runState.plan, scope).front;
-  const { values } = context.templateVariables(scope);
-  const restorePoint = Date.parse(readValue(values, 'restore_point_at')) || context.clock.now();
-  // A task that polls asks for it repeatedly, and it can have megabytes.
+  // A poll asks for it repeatedly, and it can have megabytes.
   const baselines = new Map<string, SelectedBaseline | null>();
   return {
     access: rebuiltHostOf(context, compare),
     baseline(id = readValue(values, 'snapshot_id')) {
+      const restorePoint = Date.parse(readValue(values, 'restore_point_at')) || context.clock.now();
       if (!baselines.has(id)) baselines.set(id, selectBaseline(context.dataDir, { system, id }, restorePoint));
       return baselines.get(id) ?? null;
     },

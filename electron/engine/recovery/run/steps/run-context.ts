@@ -12,9 +12,9 @@ import type { Keychain } from '../../../base/secrets/keychain.ts';
 import type { SecretStore } from '../../../base/secrets/secret.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
 import type { RunTool } from '../../../base/tool/tool.ts';
-import type { RebuildRecords } from '../../../rebuild/task.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
 import type { CheckResult } from '../../../../contract/readiness.ts';
+import type { RebuildRecords } from '../../../rebuild/context.ts';
 
 export interface RunContext {
   readonly id: string;

@@ -18,7 +18,6 @@ import { ConnectionLost } from './ssh-problems.ts';
 import { isTransferring } from '../rules/interrupted-transfer.ts';
 import { requireStep } from '../state/state.ts';
 import { isJointSecretMissing, RestoreHeld } from './swap-gate.ts';
-import { hasTask } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import type { HealthRow } from '../../../../contract/health-results.ts';
 import { pluralize, toSentence } from '../../../../contract/wording.ts';
 import type { ResultData } from '../rules/common-events.ts';
@@ -38,7 +37,9 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
 /** The pod is created before the backup is verified, and would keep the application from mounting its unchanged claim. */
 async function removeClaimPod(runner: RowRunner, rows: readonly RowStep[]): Promise<void> {
   const step = requireStep(runner.context.runState, runner.execution.step.plan.path);
-  const isMounted = rows.some(({ key, action }) => hasTask(action, 'claim-pod') && step.rowsDone.includes(key));
+  const isMounted = rows.some(
+    ({ key, action }) => action?.work?.call.do === 'mount-claim' && step.rowsDone.includes(key),
+  );
   const removal = rows.at(-1);
   // If this fails too, the pod ends at its deadline, or with the next attempt.
   if (isMounted && removal !== undefined) await runner.run(removal).catch(() => null);

@@ -6,7 +6,6 @@ import { actionsOf, stageRequestOf } from '../../../../contract/step.ts';
 import type { Target } from '../../../../contract/system.ts';
 import type { TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { readValue } from '../../../runbooks/system-file/rebuild/task-values.ts';
 import { holdsSecret } from '../../../snapshots/store/holds-secret.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
 import { runbookOf } from '../state/plan.ts';
@@ -14,6 +13,7 @@ import { requireStep, type StepState } from '../state/state.ts';
 import { listNeighbourRequests } from './joint-reads.ts';
 import { entersLocalSandbox, reachesHost } from './reaches-host.ts';
 import type { RunContext } from './run-context.ts';
+import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 /** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
 export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {

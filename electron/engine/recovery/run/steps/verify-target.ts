@@ -1,22 +1,15 @@
 /** Verifies a live rebuild's premises before each of its steps and swaps. The first step claims the target. */
-import { actionsOf, type StepAction } from '../../../../contract/step.ts';
 import { createTurns } from '../../../base/platform/turns.ts';
-import { findNewUse, forgetEmptyTargets, noteEmptyTarget } from '../../../platforms/check-tasks.ts';
 import { listStoppedServices } from '../../../platforms/running-services.ts';
 import { claimTarget, describeTakeover, readOwner } from '../../../platforms/target-mark.ts';
-import { toCommandResult } from '../../../rebuild/command-result.ts';
-import type { ContextOf, RunCommand } from '../../../rebuild/task.ts';
-import { hasTask, parseTaskArgs } from '../../../runbooks/system-file/rebuild/declared-tasks.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
 import { handsOver } from '../rules/target-premises.ts';
 import type { StepState } from '../state/state.ts';
-import { fillArgv } from './programs.ts';
-import { createTaskContext } from './rebuild-task.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
-import { discardOutput } from './run-helper.ts';
-import { hostWaitOf, throwSshProblem } from './ssh-problems.ts';
+import { findNewUse, forgetEmptyTargets, noteEmptyTarget } from '../../../platforms/check-target.ts';
+import type { RebuildContext } from '../../../rebuild/context.ts';
+import { observeRebuild } from './rebuild-context.ts';
 
-type CheckContext = ContextOf<'check-target'>;
 interface Breach {
   reason: string;
   is_target_changed?: true;
@@ -51,58 +44,52 @@ export async function findBreach(
 ): Promise<Breach | null> {
   const { step, signal } = execution;
   const askedAt = performance.now();
-  const action = actionsOf(check.plan.block).find((one) => hasTask(one, 'check-target'));
-  if (action?.task === undefined) return null;
-  const base = await createTaskContext(context, execution, action.task.args, {
-    print: () => {},
-    command: (mask) => commandOf(context, execution, action, mask),
-  });
-  const task = { ...base, args: parseTaskArgs('check-target', base.args) };
+  const rebuild = await observeRebuild(context, execution);
   const verifyInTurn = async (): Promise<Breach | null> => {
     // All folder steps ask at once, and one reading serves those that have waited for it.
     if ((ownedAt.get(check) ?? 0) > askedAt) return null;
     const begunAt = performance.now();
-    const breach = await verifyMark(context, check, task);
+    const breach = await verifyMark(context, check, rebuild);
     if (breach === null) ownedAt.set(check, begunAt);
     return breach;
   };
   try {
     const ofMark = await takeTurn(context.id, verifyInTurn, signal);
-    return ofMark ?? (handsOver(step) ? await verifyServices(task) : null);
+    return ofMark ?? (handsOver(step) ? await verifyServices(rebuild) : null);
   } catch (thrown) {
     if (signal.aborted) return null;
     throw thrown;
   }
 }
 
-async function verifyMark(context: RunContext, check: StepState, task: CheckContext): Promise<Breach | null> {
+async function verifyMark(context: RunContext, check: StepState, rebuild: RebuildContext): Promise<Breach | null> {
   const { scope } = check.plan;
   const record = (mark: string | null): Promise<void> =>
     context.record(() => [{ type: 'target.marked', data: { scope, mark } }]);
   const changed = (cause: string): Breach => {
-    forgetEmptyTargets(task);
+    forgetEmptyTargets(rebuild);
     return { reason: `${cause} ${REPEAT}`, is_target_changed: true };
   };
   const known = context.runState.targetMarks.get(scope);
   const claim = async (from?: string): Promise<Breach | null> => {
-    const owner = task.records && (await claimTarget(task, task.records, from));
+    const owner = rebuild.records && (await claimTarget(rebuild, rebuild.records, from));
     if (owner === null) return null;
     if (owner.run !== context.id) return changed(describeTakeover(owner));
     await record(owner.run);
     return null;
   };
   if (typeof known === 'string') {
-    const owner = await readOwner(task);
+    const owner = await readOwner(rebuild);
     if (owner === null) return changed(REPLACED);
     if (owner.run === context.id) return null;
     // A run that continues one from another laptop takes its target too, so that the earlier run stops.
     return owner.run === known ? claim(owner.text) : changed(describeTakeover(owner));
   }
   if (known === undefined) {
-    const use = isFresh(context, check) ? null : await findNewUse(task, check.state === 'succeeded');
+    const use = isFresh(context, check) ? null : await findNewUse(rebuild, check.state === 'succeeded');
     if (use !== null) return changed(`The target has changed since it was checked. ${use}`);
     await record(null);
-    noteEmptyTarget(task);
+    noteEmptyTarget(rebuild);
   }
   return claim();
 }
@@ -112,33 +99,8 @@ function isFresh({ runState, clock }: RunContext, { finishedAt }: StepState): bo
   return checkedAt > (runState.resumedAt?.wall ?? 0) && clock.now() - checkedAt < FRESH_CHECK_MS;
 }
 
-async function verifyServices(task: CheckContext): Promise<Breach | null> {
-  const stopped = await listStoppedServices(task);
+async function verifyServices(rebuild: RebuildContext): Promise<Breach | null> {
+  const stopped = await listStoppedServices(rebuild);
   if (stopped.length === 0) return null;
   return { reason: `These services have stopped since the comparison: ${listSome(stopped)}. Start them, then retry.` };
-}
-
-/** Runs the shell of the check's action. A cluster has none, and its tasks do not call this. */
-function commandOf(
-  context: RunContext,
-  { step: { plan }, signal }: StepExecution,
-  { run = [] }: StepAction,
-  mask: (text: string) => string,
-): RunCommand {
-  return async (stdin) => {
-    const outcome = await context.runTool({
-      stages: [fillArgv(run, context.templateVariables(plan.scope), {})],
-      ...(stdin !== undefined && { stdin }),
-      cwd: context.runDir,
-      env: context.toolEnvironment(plan.scope),
-      marker: `${context.id}/${plan.path}`,
-      hostWait: hostWaitOf(context, plan.path),
-      okExitCodes: [0],
-      redactor: context.redactor(),
-      output: discardOutput(),
-      signal,
-    });
-    throwSshProblem(outcome);
-    return toCommandResult(outcome, mask);
-  };
 }

@@ -16,7 +16,6 @@ import { readRunbookBytes } from '../read-runbook.ts';
 import { findUnrehearsedSteps } from './rehearsed-calls.ts';
 import { findEarlyMessage } from './message-rules.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
-import type { PlatformSteps } from '../../system-file/platforms/platform-steps.ts';
 
 /** Valid runbooks, keyed by id. */
 export type OtherRunbooks = ReadonlyMap<string, Runbook>;
@@ -28,13 +27,13 @@ export type RunbookCache = Map<string, Runbook[]>;
  * Finds runbooks in the file's folder and one level up or down, where a system's runbooks are kept. The limit avoids
  * scanning an entire disk.
  */
-export function neighboursOf(platforms: PlatformSteps, path: string, known: RunbookCache): OtherRunbooks {
+export function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
   const folder = dirname(resolve(path));
   const found = new Map<string, Runbook>();
   for (const root of [folder, dirname(folder)]) {
     for (const relative of runbookPaths(root, 1).slice(0, 200)) {
       const file = join(root, relative);
-      const runbooks = known.get(file) ?? readNeighbour(platforms, file);
+      const runbooks = known.get(file) ?? readNeighbour(file);
       known.set(file, runbooks);
       for (const runbook of runbooks) if (!found.has(runbook.front.id)) found.set(runbook.front.id, runbook);
     }
@@ -43,23 +42,19 @@ export function neighboursOf(platforms: PlatformSteps, path: string, known: Runb
 }
 
 /** Treats an unreadable neighbour as missing. Its own errors are reported when it is linted. */
-function readNeighbour(platforms: PlatformSteps, path: string): Runbook[] {
+function readNeighbour(path: string): Runbook[] {
   try {
-    return runbooksIn(parseOrReuse(platforms, readRunbookBytes(path), path));
+    return runbooksIn(parseOrReuse(readRunbookBytes(path), path));
   } catch (error) {
     if (error instanceof EngineError) return [];
     throw error;
   }
 }
 
-export function lintReferencedRunbooks(
-  platforms: PlatformSteps,
-  draft: RunbookDraft,
-  known: RunbookCache = new Map(),
-): LintFinding[] {
+export function lintReferencedRunbooks(draft: RunbookDraft, known: RunbookCache = new Map()): LintFinding[] {
   const calls = draft.runbook.steps.some(({ block }) => block.kind === 'call');
   return [
-    ...(calls ? judgeCalls(draft, neighboursOf(platforms, draft.runbook.path, known)) : []),
+    ...(calls ? judgeCalls(draft, neighboursOf(draft.runbook.path, known)) : []),
     ...judgePeople(draft),
     ...judgeTemplateFiles(draft),
   ];

@@ -23,8 +23,6 @@ const asName = (holder: string): string => holder.replaceAll('-', '_').slice(0, 
 export const hostParam = (holder: string): string => `${asName(holder)}_host`;
 /** That host after the parameter `addresses` has been applied. */
 export const addressCapture = (holder: string): string => `${asName(holder)}_address`;
-/** The result of `inspectServer`. */
-export const stateCapture = (place: string): string => `${asName(place)}_server_state`;
 
 type System = Pick<SystemFile, 'places' | 'snapshot'>;
 

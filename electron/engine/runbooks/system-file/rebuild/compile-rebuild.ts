@@ -1,19 +1,18 @@
 /** Compiles a `rebuild` step to actions on the system's host or cluster. */
-import { type RebuildVerb, SITE_HANDOVER, SNAPSHOT_CAPTURES } from '../../../../contract/rebuild.ts';
+import type { RebuildVerb } from '../../../../contract/rebuild.ts';
 import type { StepAction } from '../../../../contract/step.ts';
-import { type SnapshotSettings, sourceKindOf, type SystemFile } from '../../../../contract/system.ts';
+import type { SnapshotSettings, SystemFile } from '../../../../contract/system.ts';
 import { TargetError } from '../targets/target-behaviour.ts';
 import type { StepPlacer } from '../step-placer.ts';
-import { databaseActions, unsealActions, listDatabaseServers } from './database-actions.ts';
-import { CLIENT_CHECKS, healthActions } from './health-actions.ts';
-import { reviewedPackageActions } from './host-actions.ts';
-import type { RebuildSite, RebuildTarget, SiteActions } from './rebuild-target.ts';
+import { healthActions } from './health-actions.ts';
 import type { WrittenStep } from '../../../../contract/written-step.ts';
 import { withOwnPage } from '../health-check.ts';
-import { task } from './declared-tasks.ts';
-import { taskCaptures } from './task-values.ts';
 import { scriptActions } from './script-steps.ts';
-import type { PlatformSteps } from '../platforms/platform-steps.ts';
+import { modelOf } from '../platforms/models.ts';
+import { listRdsRestores, rdsAction } from '../rds.ts';
+import { NoSandbox } from '../resolved-targets.ts';
+import { unsealActions, listDatabaseServers, listImports } from './database-targets.ts';
+import { type RebuildSite, verbAction } from './verb-action.ts';
 
 export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   provision: '15m',
@@ -49,96 +48,38 @@ export function requireSnapshots(system: SystemFile | null): { system: SystemFil
 /** `verify-data` is compiled to a check instead. */
 type CommandVerb = Exclude<RebuildVerb, 'verify-data'>;
 
-export function compileRebuild(
-  verb: CommandVerb,
-  placer: StepPlacer,
-  platforms: PlatformSteps,
-  step?: WrittenStep,
-): StepAction[] {
+/** @throws TargetError, or NoSandbox in a rehearsal. */
+export function compileRebuild(verb: CommandVerb, placer: StepPlacer, step?: WrittenStep): StepAction[] {
   const { system, settings } = requireSnapshots(placer.resolver.system);
-  const host = placer.place();
-  const site: RebuildSite = {
-    system: withOwnPage(system, step),
-    placer,
-    host,
-    databases: listDatabaseServers(placer.resolver, host.name),
-    there: (argv, readsInput) => placer.at(host, argv, { readsInput }),
-  };
-  const actions = actionsOfVerb(verb, site, platforms[sourceKindOf(settings)].rebuild(site));
-  if (actions.length > 0) return actions;
-  throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
+  const site = { system: withOwnPage(system, step), model: modelOf(settings), placer, host: placer.place() };
+  const actions = actionsOfVerb(verb, site);
+  if (actions.length === 0)
+    throw new TargetError(`This system has nothing to do for ${verb}.`, 'Remove the step.', ['do']);
+  // The rules for rehearsals cannot read the commands of a rebuild, so none may run on this laptop itself.
+  if (placer.resolver.isRehearsal && site.host.definition === 'laptop') throw new NoSandbox(site.host.name);
+  return actions;
 }
 
-function actionsOfVerb(verb: CommandVerb, site: RebuildSite, target: RebuildTarget & SiteActions): StepAction[] {
-  const databases = site.databases.map((place) => databaseActions(site, place));
+function actionsOfVerb(verb: CommandVerb, site: RebuildSite): StepAction[] {
+  const { system, model, placer, host } = site;
   switch (verb) {
     case 'provision':
-      return scriptActions(site.system, 'provision');
+      return scriptActions(system, 'provision');
     case 'switch-dns':
-      return scriptActions(site.system, 'dns');
-    case 'check-target':
-      return [SELECT_SNAPSHOT, ...target.describe(), ...target.inspect()];
-    case 'check-old-site':
-      return [
-        {
-          title: 'Connect to the old site',
-          by_hand: target.oldSiteByHand,
-          ...task('old-site', target.args),
-        },
-      ];
-    case 'restore-rds':
-      return target.restoreManaged?.() ?? [];
-    case 'load-database-images':
-      return target.loadDatabaseImages?.() ?? [];
-    case 'load-images':
-      return [...reviewedPackageActions(site), ...target.installSoftware()];
-    case 'install':
-      return target.install();
-    case 'start-database':
-      return [
-        ...target.startDatabase(),
-        ...databases.flatMap(({ wait, accounts, settings }) => [wait, accounts, ...settings]),
-      ];
+      return scriptActions(system, 'dns');
     case 'unseal':
-      return site.databases.flatMap((place) => unsealActions(site.placer, place));
-    case 'import':
-      return target.importBackups?.() ?? [];
-    case 'start':
-      return [...databases.map(({ grants }) => grants), ...target.start()];
+      return listDatabaseServers(placer.resolver, host.name).flatMap((place) => unsealActions(placer, place));
     case 'health-check':
-      return healthActions(site, target);
-    case 'compare':
-      return [...(target.beforeComparison?.() ?? []), ...target.compare()];
-    case 'hand-over':
-      return [...(target.beforeHandOver?.() ?? []), ...handOverActions(target)];
-    case 'client-checks':
-      return [CLIENT_CHECKS];
-    case 'update-system-file':
-      return [...moveActions(site, target), ...(target.afterCutover?.() ?? [])];
+      return healthActions(site);
+    case 'restore-rds': {
+      const restores = listRdsRestores(system).map(rdsAction);
+      return restores.length === 0 ? [] : [...restores, verbAction(verb, site)];
+    }
+    case 'load-database-images':
+      return model.hasContainers ? [verbAction(verb, site)] : [];
+    case 'import':
+      return model.sandbox === 'containers' && listImports(placer.resolver).length > 0 ? [verbAction(verb, site)] : [];
+    default:
+      return [verbAction(verb, site)];
   }
 }
-
-function handOverActions(target: SiteActions): StepAction[] {
-  const list = {
-    title: 'List the DNS records, the paused services, the kept items and the remaining work',
-    ...target.handOver(),
-    ...taskCaptures({ [SITE_HANDOVER]: 'string' }),
-  };
-  return [list, ...(target.startTunnels?.('hand-over') ?? [])];
-}
-
-/** This step follows the cutover in every runbook, so the tunnels need no step of their own. */
-function moveActions({ host }: RebuildSite, target: SiteActions): StepAction[] {
-  const move = {
-    title: `Save the new address of target ${host.name}`,
-    ...(target.move?.() ?? task('move-site', target.args)),
-  };
-  return [move, ...(target.startTunnels?.('cutover') ?? [])];
-}
-
-const SELECT_SNAPSHOT: StepAction = {
-  title: 'Select the snapshot',
-  by_hand: 'Use the last snapshot that was taken before the restore point.',
-  ...task('select-snapshot', { snapshot: '{{snapshot}}' }),
-  ...taskCaptures(SNAPSHOT_CAPTURES),
-};

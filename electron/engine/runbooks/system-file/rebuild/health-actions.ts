@@ -2,9 +2,8 @@
 import { HEALTH_CHECK, type HealthCheck } from '../../../../contract/application.ts';
 import { listDirectChecks } from '../../../../contract/health-checks.ts';
 import { HEALTH_CERTIFICATE } from '../../../../contract/rebuild.ts';
-import type { EnvValue, StepAction } from '../../../../contract/step.ts';
+import type { StepAction } from '../../../../contract/step.ts';
 import { TargetError, type ResolvedTarget } from '../targets/target-behaviour.ts';
-import { script } from '../../../databases/core/load-target.ts';
 import {
   asActionsOfCheck,
   DEFAULT_HEALTH_CHECK_TIMEOUT,
@@ -13,78 +12,39 @@ import {
   withoutSql,
   withTimeouts,
 } from '../health-check.ts';
-import type { RebuildSite, SiteActions } from './rebuild-target.ts';
-import { scriptFile } from '../../../base/shell/script-file.ts';
-import { tokenEnv, withToken } from '../health-check-token.ts';
-import { task, type TaskArgs, type WithTask } from './declared-tasks.ts';
-import { taskCaptures } from './task-values.ts';
+import { tokenEnv } from '../health-check-token.ts';
+import { toArgv } from '../../../base/shell/placed-command.ts';
+import { engineAction } from '../engine-action.ts';
+import { wrapForTarget } from '../resolved-targets.ts';
+import type { RebuildSite } from './verb-action.ts';
 
-/** The last line of stderr if the page could only be read without verifying the certificate. */
-export const UNVERIFIED_MARK = 'certificate-not-verified';
-
-export const REQUEST_PAGE = [
-  `unverified_mark=${UNVERIFIED_MARK}`,
-  scriptFile(new URL('./request-page.sh', import.meta.url)),
-];
-
-export const ENDPOINT_CAPTURES = { health_endpoint: 'string', health_scheme: 'string', health_url: 'string' } as const;
-
-export function healthActions(site: RebuildSite, actions: SiteActions): StepAction[] {
+export function healthActions(site: RebuildSite): StepAction[] {
   const checks = withTimeouts(listDirectChecks(site.system));
   if (checks.length === 0)
     throw new TargetError('The system file does not define a health check.', `Add ${HEALTH_CHECK}: { http: URL }.`, [
       'do',
     ]);
-  return checks.flatMap((check, index) => asActionsOfCheck(actionsOfCheck(site, actions, check), checks, index));
+  return checks.flatMap((check, index) => asActionsOfCheck(actionsOfCheck(site, check), checks, index));
 }
 
-function actionsOfCheck(site: RebuildSite, actions: SiteActions, check: HealthCheck): StepAction[] {
-  if ('http' in check) return actions.requestUrl(check);
+function actionsOfCheck(site: RebuildSite, check: HealthCheck): StepAction[] {
+  if ('http' in check) return [requestAction(site, check)];
   if ('run' in check) requireNewSite(site, check);
   return [runCommand(site, check)];
 }
 
-export const CLIENT_CHECKS: StepAction = {
-  title: 'Run each check from outside the new site',
-  by_hand: "On a client that uses the new site's DNS, do what each check describes, and run each script.",
-  ...task('client-checks'),
-};
-
-/**
- * Requests the page from the endpoint that the action before it has captured.
- * @param from Wraps the command for the machine that sends the request.
- */
-export function requestAction(
-  { auth, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT }: Extract<HealthCheck, { http: string }>,
-  from: (argv: string[], env: Record<string, EnvValue>) => string[],
-  taskFor: (page: TaskArgs['health-request']) => WithTask,
-): StepAction {
-  const curl = [
-    'curl',
-    '--disable',
-    '--silent',
-    '--show-error',
-    '--globoff',
-    '--noproxy',
-    '*',
-    '--max-time',
-    '20',
-    '--connect-to',
-    '::{{health_endpoint}}',
-    '--header',
-    'X-Forwarded-Proto: {{health_scheme}}',
-    '--write-out',
-    '%{stderr}HTTP %{http_code}',
-    '--url',
-    '{{health_url}}',
-  ];
-  return {
+/** The request goes to the new site, whatever DNS says. */
+function requestAction({ placer, host }: RebuildSite, check: Extract<HealthCheck, { http: string }>): StepAction {
+  const { http: url, auth, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT } = check;
+  const curl = toArgv(wrapForTarget(host, { argv: ['curl', '--version'], env: tokenEnv(auth) }));
+  return engineAction(placer, host, {
     title: 'Request the page from the new site',
-    run: from(script(REQUEST_PAGE, ...withToken(curl, auth)), tokenEnv(auth)),
-    by_hand: `The input is the public root certificates and the chains in snapshot.json. Repeat until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
-    ...taskFor({ status: String(status), contains, within }),
-    ...taskCaptures({ [HEALTH_CERTIFICATE]: 'string' }),
-  };
+    by_hand: `Request ${url} from the new site until the status is ${status}${contains === '' ? '' : ` and the page contains ${contains}`}.`,
+    call: { do: 'request-page', page: { url, status, contains, within, auth } },
+    reads: ['snapshot_id'],
+    captures: { health_endpoint: 'string', health_url: 'string', [HEALTH_CERTIFICATE]: 'string' },
+    samples: [curl],
+  });
 }
 
 const isOn = (place: ResolvedTarget | null, host: ResolvedTarget): boolean =>

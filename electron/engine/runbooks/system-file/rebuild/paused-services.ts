@@ -4,7 +4,10 @@
  */
 import { serviceContainers } from '../targets/compose.ts';
 import { script } from '../../../databases/core/load-target.ts';
-import { FIND_STATE_FOLDER } from './rebuild-target.ts';
+
+/** Sets `$d` to the folder in which a rebuild stores its own files on a host. */
+export const FIND_STATE_FOLDER =
+  'd=${XDG_STATE_HOME:-$HOME/.local/state}; [ "${BLACKSTART_LOGIN_UID:-$(id -u)}" != 0 ] || d=/var/lib';
 
 /** Sets `$d` to the folder of the marks for project `$1`. It only exists on a rebuilt site. */
 export const FIND_MARKS = `${FIND_STATE_FOLDER}; d=$d/blackstart-paused/$1`;

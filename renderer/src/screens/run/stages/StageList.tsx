@@ -25,7 +25,8 @@ import type { RunSession } from '../use-run.ts';
 function StepProgress({ run, step }: { run: string; step: StepView }) {
   const [printed = null] = usePrintedProgress(run, [step]);
   // A transfer takes nearly all the time of its step, so it says more than the number of finished actions.
-  const isPrinted = printed?.isTransfer === true || (step.verb !== undefined && printed !== null);
+  // The actions of a rebuild step are only known as they run.
+  const isPrinted = printed?.isTransfer === true || step.verb !== undefined;
   const progress = step.rows === undefined || isPrinted ? printed : countRows(step.rows);
   if (progress === null) return step.budget_s === null ? null : STEP.budget(formatDuration(step.budget_s));
   return (

@@ -17,12 +17,12 @@ import {
   describeUnenforced,
   listToEnforce,
 } from '../../../../../electron/engine/platforms/kubernetes/rebuild/webhooks.ts';
-import type { TaskContext } from '../../../../../electron/engine/rebuild/task.ts';
 import { parseObjects } from '../../../../../electron/engine/snapshots/store/kubectl.ts';
 import { sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { rebuildOf } from './stand-in-cluster.ts';
 import type { PlannedObject } from '../../../../../electron/engine/platforms/kubernetes/rebuild/phases.ts';
+import { standInHost } from '../../../../support/rebuild-context.ts';
 
 useCheapScryptStandIn();
 
@@ -41,13 +41,12 @@ const asClusterWide = (content: Fields): PlannedObject => ({
 it('keeps waiting for the nodes while their setting restarts the API server', async () => {
   const { context, answerWith, state, store } = await rebuildOf();
   answerWith([{}], 'default');
-  const run: TaskContext['run'] = async (input) => {
-    const result = await context.run(input);
+  const host = standInHost((input) => {
     const waiting = { reason: state.minutes === 0 ? 'ErrImagePull' : 'RunContainerError' };
-    const [pod] = parseObjects(state.applied) ?? [];
+    const [pod] = parseObjects(input) ?? [];
     answerWith([{ ...pod, status: { containerStatuses: [{ state: { waiting } }] } }], 'pods');
-    return { ...result, ok: state.minutes !== 1, error: 'The connection was refused.' };
-  };
+    return { ok: state.minutes !== 1, error: 'The connection was refused.' };
+  });
   const serving = {
     dataDir: store.dataDir,
     nodePath: '',
@@ -55,7 +54,7 @@ it('keeps waiting for the nodes while their setting restarts the API server', as
     journal: { append: vi.fn<Journal['append']>() },
     incident: null,
   };
-  await waitForImageServer({ ...context, run, serving, isLive: false, values: { image_server: '192.0.2.1:5444' } });
+  await waitForImageServer({ ...context, host, serving, isLive: false, values: { image_server: '192.0.2.1:5444' } });
   expect(state.minutes).toBe(2);
 });
 
@@ -87,7 +86,7 @@ it('does not enforce a webhook whose certificate names another namespace', async
   answerWith([asUnenforced(stored, 'shop')]);
   expect(await listToEnforce(context, planned)).toHaveLength(1);
   answerWith([asUnenforced(stored, 'other')]);
-  const renamed = { ...context, args: { context: 'dr', namespace: 'other' } };
+  const renamed = { ...context, kube: { context: 'dr', namespace: 'other' } };
   expect(await listToEnforce(renamed, planned)).toEqual([]);
   expect(await describeUnenforced(renamed, planned)).toEqual([expect.stringContaining('/nginx')]);
 });

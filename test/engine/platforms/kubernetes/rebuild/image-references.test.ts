@@ -2,7 +2,6 @@ import { expect, it } from 'vitest';
 import { findNamedImages } from '../../../../../electron/engine/platforms/kubernetes/read/describe-namespace.ts';
 import { LiveObjects } from '../../../../../electron/engine/platforms/kubernetes/read/live-objects.ts';
 import { readWorkload } from '../../../../../electron/engine/platforms/kubernetes/read/workloads.ts';
-import { applyConfig, applyStopped } from '../../../../../electron/engine/platforms/kubernetes/rebuild/apply-tasks.ts';
 import { planObjects } from '../../../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
 import { sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
@@ -17,6 +16,10 @@ import {
   variables,
 } from '../read/captured-namespace.ts';
 import { rebuildOf } from './stand-in-cluster.ts';
+import {
+  applyConfig,
+  applyStopped,
+} from '../../../../../electron/engine/platforms/kubernetes/rebuild/apply-objects.ts';
 
 useCheapScryptStandIn();
 

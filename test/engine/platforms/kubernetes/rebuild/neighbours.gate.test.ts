@@ -4,12 +4,18 @@ import { claimPodVariants } from '../../../../../electron/engine/platforms/kuber
 import { uidOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/admission.ts';
 import { idOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/objects.ts';
 import { planObjects } from '../../../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
-import { runTask } from '../../../../../electron/engine/platforms/tasks.ts';
 import { parseObjects } from '../../../../../electron/engine/snapshots/store/kubectl.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { storeSnapshot } from '../../../../support/snapshots.ts';
 import { rebuildOf } from './stand-in-cluster.ts';
+import {
+  startWorkloads,
+  applyConfig,
+  expose,
+} from '../../../../../electron/engine/platforms/kubernetes/rebuild/apply-objects.ts';
+import { confineController } from '../../../../../electron/engine/platforms/kubernetes/rebuild/confine-controller.ts';
+import type { RebuildContext } from '../../../../../electron/engine/rebuild/context.ts';
 
 useCheapScryptStandIn();
 
@@ -17,7 +23,7 @@ const MIDDLEWARES = 'traefik.ingress.kubernetes.io/router.middlewares';
 const neighbour = { system: 'data', old: 'data', now: 'rehearsal-data', is_controller: false, is_running: true };
 const IN_SANDBOX = {
   isLive: false,
-  args: { context: 'staging', namespace: 'rehearsal-shop' },
+  kube: { context: 'staging', namespace: 'rehearsal-shop' },
   values: { 'scratch.place_cluster.neighbours': JSON.stringify([neighbour]) },
 };
 
@@ -47,10 +53,10 @@ it("points production's names at the rehearsal's Services, but not in a live reb
     sampleObject('v1', 'Service', 'pg', { spec: { clusterIP: '192.0.2.5' } }),
     { kind: 'EndpointSlice', metadata: { labels }, endpoints: [{ hostname: 'pg-0', addresses: ['192.0.2.6'] }] },
   ]);
-  await runTask('cluster-start', { ...context, ...IN_SANDBOX });
+  await startWorkloads({ ...context, ...IN_SANDBOX });
   expect(state.applied).toMatch(/"192\.0\.2\.5"[^}]*"pg\.data\.svc\.cluster\.local"/u);
   expect(state.applied).toMatch(/"192\.0\.2\.6"[^}]*"pg-0\.all\.data"/u);
-  await runTask('cluster-start', context);
+  await startWorkloads(context);
   expect(state.applied).not.toContain('hostAliases');
 });
 
@@ -74,21 +80,21 @@ it('confines a rehearsed Traefik, and only gives it the routes that work in a sa
   const { context, state } = await rebuildOf(objects, {
     cluster_wide: { ...served, confinable: served.controllers, objects: [], references: [], resources: [] },
   });
-  const applyWith = async (task: string) => {
-    await runTask(task, { ...context, ...IN_SANDBOX });
+  const applyWith = async (applyPhase: (context: RebuildContext) => Promise<void>) => {
+    await applyPhase({ ...context, ...IN_SANDBOX });
     return parseObjects(state.applied) ?? [];
   };
-  const readers = (await applyWith('cluster-confine')).filter((one) => JSON.stringify(one).includes('secrets'));
+  const readers = (await applyWith(confineController)).filter((one) => JSON.stringify(one).includes('secrets'));
   expect(readers).toMatchObject(
     ['rehearsal-shop', 'rehearsal-data'].map((namespace) => ({ kind: 'Role', metadata: { namespace } })),
   );
-  expect((await applyWith('cluster-config')).map(idOf)).not.toContain('rolebinding/admin');
-  await applyWith('cluster-start');
+  expect((await applyWith(applyConfig)).map(idOf)).not.toContain('rolebinding/admin');
+  await applyWith(startWorkloads);
   expect(state.applied.match(/(?<=--providers\.kubernetesingress\.)[^"]*/gu)).toEqual([
     'namespaces=rehearsal-shop,rehearsal-data',
     'ingressclass=blackstart-rehearsal.rehearsal-shop',
   ]);
-  expect((await applyWith('cluster-expose')).map(idOf)).toEqual(['middleware.traefik.io/open', 'ingress/open']);
+  expect((await applyWith(expose)).map(idOf)).toEqual(['middleware.traefik.io/open', 'ingress/open']);
   expect(state.applied).not.toContain('ingressClassName');
 });
 

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { textAt } from '../../../../../electron/engine/base/files/foreign-yaml.ts';
-import { systemClock } from '../../../../../electron/engine/base/platform/clock.ts';
 import { listOutsideDatabases } from '../../../../../electron/engine/runbooks/system-file/cluster/outside-databases.ts';
 import { quietDatabases } from '../../../../../electron/engine/platforms/kubernetes/rebuild/archiving.ts';
 import { chooseClasses } from '../../../../../electron/engine/platforms/kubernetes/rebuild/classes.ts';
@@ -12,22 +11,23 @@ import { isPodOf } from '../../../../../electron/engine/platforms/kubernetes/reb
 import {
   cloudNativePgVersions,
   prepareOperatorDatabases,
+  requireData,
 } from '../../../../../electron/engine/platforms/kubernetes/rebuild/operator-databases.ts';
 import { checkServer } from '../../../../../electron/engine/platforms/kubernetes/rebuild/outside-servers.ts';
 import { listPaused } from '../../../../../electron/engine/platforms/kubernetes/rebuild/paused.ts';
 import { phaseOf } from '../../../../../electron/engine/platforms/kubernetes/rebuild/phases.ts';
 import { localiser, planObjects } from '../../../../../electron/engine/platforms/kubernetes/rebuild/planned-objects.ts';
 import { parseRegistry } from '../../../../../electron/engine/platforms/kubernetes/rebuild/registry.ts';
-import { runTask } from '../../../../../electron/engine/platforms/tasks.ts';
 import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/store.ts';
 import { sampleKubernetesReading, sampleObject } from '../../../../support/kubernetes-snapshots.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../../support/snapshots.ts';
 import { useCheapScryptStandIn } from '../../../../support/scrypt.ts';
 import { containersOf, podSpecOf } from '../../../../../electron/engine/platforms/kubernetes/pod-spec.ts';
 import { judgeApis } from '../../../../../electron/engine/platforms/kubernetes/rebuild/judge-cluster-wide.ts';
-import type { ClusterContext } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
-import { parseTaskArgs } from '../../../../../electron/engine/runbooks/system-file/rebuild/declared-tasks.ts';
 import { objectIdOf } from '../../../../../electron/engine/snapshots/store/kubernetes-files.ts';
+import type { RebuildContext } from '../../../../../electron/engine/rebuild/context.ts';
+import { ResolvedTargets } from '../../../../../electron/engine/runbooks/system-file/resolved-targets.ts';
+import { sampleRebuildContext, standInHost, problemOf } from '../../../../support/rebuild-context.ts';
 
 useCheapScryptStandIn();
 
@@ -62,35 +62,23 @@ const opened = await snapshots.open(snapshot, SAMPLE_KEY);
 const settings = { kubernetes: 'shop', on: 'cluster' };
 const answer = (stdout: string) => ({ ok: true, isStarted: true, hostKey: undefined, stdout, stderr: '', error: '' });
 
-const contextOf = (more: Partial<ClusterContext> = {}): ClusterContext => ({
-  args: { context: 'dr', namespace: 'shop' },
-  values: {},
-  defaults: {},
-  isLive: true,
-  system: { system: 'shop' },
-  settings,
-  hosts: null,
-  store: snapshots,
-  records: null,
-  env: {},
-  runDir: home,
-  clock: systemClock(),
-  signal: new AbortController().signal,
-  print: () => undefined,
-  findRestorePoint: async () => null,
-  snapshot: () => snapshot,
-  open: async () => opened,
-  run: async () => answer(''),
-  ...more,
-});
+const contextOf = (more: Partial<RebuildContext> = {}): RebuildContext =>
+  sampleRebuildContext({
+    kube: { context: 'dr', namespace: 'shop' },
+    settings,
+    store: snapshots,
+    snapshot: () => snapshot,
+    open: async () => opened,
+    ...more,
+  });
 
-const plan = async (more?: Partial<ClusterContext>) =>
+const plan = async (more?: Partial<RebuildContext>) =>
   Object.fromEntries((await planObjects(contextOf(more))).map((one) => [one.id, one]));
 
 describe('the objects of a rebuild', () => {
   it('follow a new database host and a new namespace, and nothing that only resembles them', async () => {
     const planned = await plan({
-      args: { context: 'dr', namespace: 'dr' },
+      kube: { context: 'dr', namespace: 'dr' },
       values: { address_map: 'db.example.com=db2.example.net' },
     });
     const text = 'postgres://a@db2.example.net/shop mydb.example.com db.example.com.au web.dr.svc web.shop.example.com';
@@ -100,7 +88,7 @@ describe('the objects of a rebuild', () => {
 
   it('only get other image names if the cluster cannot pull the old ones, or the tag is taken', async () => {
     const [db, web] = snapshot.images.map(({ id }) => id);
-    const names = async (values: ClusterContext['values']) => {
+    const names = async (values: RebuildContext['values']) => {
       const planned = await plan({ values: { registry: 'new.example.com/dr', ...values } });
       return ['statefulset/db', 'cronjob/report'].map((id) => containersOf(planned[id]?.content ?? {})[0]?.['image']);
     };
@@ -232,7 +220,7 @@ describe("an operator's database", () => {
       hosts: ['pg-rw'],
     }));
     const localise = localiser(
-      contextOf({ args: { context: 'dr', namespace: 'dr' }, snapshot: () => ({ ...snapshot, database_servers }) }),
+      contextOf({ kube: { context: 'dr', namespace: 'dr' }, snapshot: () => ({ ...snapshot, database_servers }) }),
     );
     expect(localise('postgres://pg-rw.shop:5432/shop')).toBe('postgres://pg-rw.dr:5432/shop');
   });
@@ -243,17 +231,22 @@ describe("an operator's database", () => {
       id: OPERATED,
       placement: 'operator' as const,
     }));
-    const places = { primary: { pod: 'service/pg-rw', on: 'cluster' }, db: { postgres: 'shop', on: 'primary' } };
-    const count = (tables: string) =>
-      runTask('cluster-filled', {
-        ...contextOf(),
-        args: { place: 'db' },
+    const places = {
+      cluster: { kubernetes: 'dr' },
+      primary: { pod: 'service/pg-rw', on: 'cluster' },
+      db: { postgres: 'shop', on: 'primary' },
+    };
+    const count = (tables: string) => {
+      const context = contextOf({
+        targets: new ResolvedTargets({ blackstart: 1, system: 'shop', title: 'Shop', places }, 'live'),
         system: { system: 'shop', places },
-        run: async () => answer(tables),
+        reach: () => standInHost(() => tables),
         snapshot: () => ({ ...snapshot, database_servers }),
       });
-    for (const tables of ['0\n', '']) expect((await count(tables)).problem).toContain('is empty');
-    expect(await count('3\n')).toEqual({});
+      return problemOf(requireData(context, context.targets.place('db')));
+    };
+    for (const tables of ['0\n', '']) expect(await count(tables)).toContain('is empty');
+    expect(await count('3\n')).toBeUndefined();
   });
 });
 
@@ -310,7 +303,6 @@ describe('the cluster check', () => {
     const check = async (stdout: string, map: Record<string, string>) => {
       const request = {
         ...contextOf(),
-        args: parseTaskArgs('check-target', contextOf().args),
         snapshot: { ...snapshot, database_servers },
         now: Date.now(),
         restorePoint: null,

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import type { Runbook } from '../../../../../electron/contract/runbook.ts';
 import type { DatabaseServer, Deployment } from '../../../../../electron/contract/snapshot.ts';
-import { actionsOf } from '../../../../../electron/contract/step.ts';
+import { actionsOf, capturesOf } from '../../../../../electron/contract/step.ts';
 import { lintDraft } from '../../../../../electron/engine/runbooks/format/lint.ts';
 import { ancestorsOf } from '../../../../../electron/engine/runbooks/format/rules/order-rules.ts';
 import { fillTemplate } from '../../../../../electron/engine/base/shell/template.ts';
@@ -12,7 +12,8 @@ import { paramsOfAddress } from '../../../../../electron/engine/runbooks/system-
 import { planRebuild } from '../../../../../electron/engine/features/system-plan/plan-rebuild.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
 import { rebuildFiles } from '../../../../support/rebuild-files.ts';
-import { parseRunbook } from '../../../../support/load-runbook.ts';
+import { IS_ISOLATED } from '../../../../../electron/contract/rebuild.ts';
+import { parseRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
 
 const { deployment: inside } = await sampleKubernetesReading();
 const OPERATED = 'cluster.postgresql.cnpg.io/pg';
@@ -65,7 +66,9 @@ function live(...args: Parameters<typeof parse>): Runbook {
 
 const stepOf = ({ steps }: Runbook, id: string) => steps.find((step) => step.id === id) ?? expect.fail(`no ${id}`);
 const commandsOf = (runbook: Runbook, id: string): string[] =>
-  actionsOf(stepOf(runbook, id).block).flatMap(({ run }) => run?.join(' ') ?? []);
+  actionsOf(stepOf(runbook, id).block)
+    .flatMap(({ run, work }) => [...(run ? [run] : []), ...(work?.samples ?? [])])
+    .map((argv) => argv.join(' '));
 
 describe.each(Object.entries(VARIANTS))('the plan for a cluster with a database as %s', (_, deployment) => {
   it('has no lint findings', () => {
@@ -107,13 +110,14 @@ it.each(['заказы (2026), 倉庫', '<i>a</i> *b* __c__ `d` [e](f) &amp; \\ 
 );
 
 it('dry-runs the pod for a claim before a restore in place stops anything', () => {
-  const firstTaskOf = (runbook: Runbook) => actionsOf(stepOf(runbook, 'stop').block)[0]?.task;
-  expect(firstTaskOf(live(inside, 'restore'))).toMatchObject({
-    name: 'claim-pod-dry-run',
-    args: { claim: 'uploads', stopped: expect.stringContaining('deployment/web') },
+  const firstCallOf = (runbook: Runbook) => actionsOf(stepOf(runbook, 'stop').block)[0]?.work?.call;
+  expect(firstCallOf(live(inside, 'restore'))).toMatchObject({
+    do: 'test-claim-pod',
+    claim: 'uploads',
+    stopped: expect.arrayContaining(['deployment/web']),
   });
   const withoutClaims = restoresOf(inside).filter(({ backup }) => backup === 'database');
-  expect(firstTaskOf(live(inside, 'restore', withoutClaims))).toBeUndefined();
+  expect(firstCallOf(live(inside, 'restore', withoutClaims))).toBeUndefined();
 });
 
 describe('a live rebuild on a cluster', () => {
@@ -152,7 +156,7 @@ describe('a live rebuild on a cluster', () => {
   it("logs in to Bitnami's chart with the superuser's password, and not the application's", () => {
     const database_servers = inside.database_servers.map((one) => ({ ...one, administrator: 'postgres' }));
     const { block } = stepOf(live({ ...inside, database_servers }), 'start-database');
-    const words = actionsOf(block).flatMap(({ run }) => run ?? []);
+    const words = actionsOf(block).flatMap(({ work }) => work?.samples.flat() ?? []);
     const line = words.find((word) => word.includes('export PGPASSWORD')) ?? expect.fail('no login');
     const passwordWith = (env: Record<string, string>): string =>
       execFileSync('/bin/sh', ['-c', line, 'sh', 'postgres', '', '', '/bin/sh', '-c', 'printf %s "$PGPASSWORD"'], {
@@ -167,9 +171,7 @@ describe('a live rebuild on a cluster', () => {
   it("waits for an operator's database and looks for its data, even without a restore", () => {
     const runbook = live(VARIANTS.operator, 'rebuild', []);
     expect([...ancestorsOf(runbook.steps, stepOf(runbook, 'start'))]).toContain('operator-database');
-    expect(commandsOf(runbook, 'start')).toContainEqual(
-      expect.stringMatching(/exec service\/pg-rw .*pg_relation_size/su),
-    );
+    expect(commandsOf(runbook, 'start')).toContainEqual(expect.stringMatching(/exec .*service\/pg-rw .*psql/su));
   });
 });
 
@@ -183,18 +185,16 @@ describe('the rehearsal of a namespace', () => {
   const commandsThatRun = (runbook: Runbook): string[] =>
     runbook.steps.flatMap(({ id, block }) => (block.modes?.rehearsal === undefined ? commandsOf(runbook, id) : []));
 
-  it.each(['StatefulSet', 'server'] as const)('with a %s isolates its own namespace first, and stays in it', (name) => {
+  it.each(['StatefulSet', 'server'] as const)('with a %s isolates its own namespace, and stays in it', (name) => {
     const runbook = rehearsed(VARIANTS[name], { rehearsal, snapshot });
-    const [confine, isolate] = actionsOf(stepOf(runbook, 'install').block);
-    expect([confine?.task?.name, isolate?.task?.name]).toEqual(['cluster-confine', 'cluster-isolate']);
+    expect(capturesOf(stepOf(runbook, 'install').block)).toHaveProperty(IS_ISOLATED);
     expect(Object.values(runbook.front.scratch ?? {})).toEqual([
       { kind: 'namespace', system: 'shop', context: 'staging', namespace: 'rehearsal-shop' },
     ]);
     expect(commandsOf(runbook, 'restore-db').join('\n')).toContain('kubectl');
     const isOutside = (line: string): boolean =>
       /\bssh\b|example\.com'? /u.test(line) || (line.includes('kubectl') && !line.includes('--namespace={{scratch.'));
-    // The roles of a controller name their own namespaces.
-    expect(commandsThatRun(runbook).filter(isOutside)).toEqual(commandsOf(runbook, 'install').slice(0, 1));
+    expect(commandsThatRun(runbook).filter(isOutside)).toEqual([]);
   });
 
   it.each([

@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../../../../../electron/engine/snapshots/
 import { SnapshotStore } from '../../../../../electron/engine/snapshots/store/store.ts';
 import { SAMPLE_KEY, storeSnapshot } from '../../../../support/snapshots.ts';
 import { sampleKubernetesReading } from '../../../../support/kubernetes-snapshots.ts';
-import type { ClusterContext } from '../../../../../electron/engine/platforms/kubernetes/rebuild/cluster.ts';
+import { sampleRebuildContext, standInHost } from '../../../../support/rebuild-context.ts';
 
 const KUBECTL_STAND_IN = `#!/bin/sh
 for last; do :; done
@@ -31,28 +31,18 @@ export async function rebuildOf(objects: KubernetesObject[] = [], runtime: Parti
     state.minutes += 1;
     state.onPause();
   };
-  const context: ClusterContext = {
-    args: { context: 'dr', namespace: 'shop' },
-    values: {},
-    defaults: {},
-    isLive: true,
-    hosts: null,
+  const context = sampleRebuildContext({
+    kube: { context: 'dr', namespace: 'shop' },
     store,
-    system: { system: 'shop' },
     settings: { kubernetes: 'shop', on: 'cluster' },
-    records: null,
-    runDir: home,
-    signal: new AbortController().signal,
-    print: () => undefined,
-    findRestorePoint: async () => null,
     snapshot: () => snapshot,
     open: async () => opened,
     env: { PATH: `${home}:/usr/bin:/bin` },
     clock: { ...systemClock(), uptime: () => state.minutes * 60_000, sleep },
-    async run(input) {
-      state.applied = input !== undefined && 'bytes' in input ? Buffer.from(input.bytes).toString() : '';
-      return { ok: true, isStarted: true, hostKey: undefined, stdout: '', stderr: '', error: '' };
-    },
-  };
+    host: standInHost((input) => {
+      state.applied = input;
+      return '';
+    }),
+  });
   return { context, answerWith, state, store, snapshot };
 }

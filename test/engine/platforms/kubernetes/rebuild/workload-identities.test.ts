@@ -27,7 +27,7 @@ const { runtime, reading } = await readWith(
 it("names each role with its subject in the new namespace and the new cluster's issuer", async () => {
   const { context, store } = await rebuildOf();
   writeFileSync(join(store.dataDir, 'answer-openid-configuration'), JSON.stringify({ issuer: ISSUER }));
-  const cluster = new Cluster({ ...context, args: { context: 'dr', namespace: 'shop-2' } });
+  const cluster = new Cluster({ ...context, kube: { context: 'dr', namespace: 'shop-2' } });
   const findings = await checkIdentities(cluster, { ...runtime, cluster_id: 'new-cluster' });
   expect(findings.map(({ outcome }) => outcome)).toEqual(['warn', 'warn', 'warn', 'warn']);
   expect(findings.map(describeFinding)).toEqual([

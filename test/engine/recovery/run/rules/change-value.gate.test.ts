@@ -6,7 +6,7 @@ import { requireStep } from '../../../../../electron/engine/recovery/run/state/s
 import { withExposedParams } from '../../../../../electron/engine/recovery/prepare/open-values.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { sampleShop, sampleShopFiles } from '../../../rebuild/sample-shop.ts';
-import { parseRunbook } from '../../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
 
 const files = sampleShopFiles((await sampleShop()).deployment);
 const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(files[file]));

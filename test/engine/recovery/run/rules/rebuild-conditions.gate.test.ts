@@ -4,7 +4,7 @@ import { listOpenWarnings } from '../../../../../electron/engine/recovery/run/ru
 import { requireStep } from '../../../../../electron/engine/recovery/run/state/state.ts';
 import { simulatedRun, type SimulatedRun } from '../../../../support/paper-run.ts';
 import { sampleShop, sampleShopFiles } from '../../../rebuild/sample-shop.ts';
-import { parseRunbook } from '../../../../support/load-runbook.ts';
+import { parseRunbook } from '../../../../../electron/engine/runbooks/format/parse.ts';
 
 const files = sampleShopFiles((await sampleShop()).deployment);
 const read = (file: string): Buffer | null => (files[file] === undefined ? null : Buffer.from(files[file]));

@@ -2,9 +2,10 @@
 import { CORRECT_DNS, DNS_PROGRAMS, isCorrectionWanted } from '../../../../../contract/dns-correction.ts';
 import { scriptFile } from '../../../../base/shell/script-file.ts';
 import { lastWords } from '../../../../base/tool/last-words.ts';
-import { type RebuildTask, type TaskContext, waitUntil } from '../../../../rebuild/task.ts';
-import { readValue } from '../../../../runbooks/system-file/rebuild/task-values.ts';
 import { hasMoved, isCorrectable, searchServers, SHELL_SETTINGS } from './search-servers.ts';
+import type { RebuildContext } from '../../../../rebuild/context.ts';
+import { waitUntil } from '../../../../rebuild/wait-until.ts';
+import { readValue } from '../../../../runbooks/system-file/rebuild/rebuild-values.ts';
 
 const FLUSH_CACHES = scriptFile(new URL('./flush-caches.sh', import.meta.url));
 /** Samba accepts a change some seconds after it has started. */
@@ -13,16 +14,17 @@ const COMMAND_MS = 60_000;
 const CORRECTION_MS = 10 * 60_000;
 
 /** A rehearsal needs no consent, because its hosts are thrown away. */
-const isDue = (context: TaskContext): boolean =>
+const isDue = (context: RebuildContext): boolean =>
   (!context.isLive || isCorrectionWanted(readValue(context.values, CORRECT_DNS))) && hasMoved(context);
 
-async function flush({ run }: TaskContext): Promise<void> {
-  await run({ bytes: Buffer.from(`${FLUSH_CACHES}\n`) }, COMMAND_MS);
+async function flush({ host }: RebuildContext): Promise<void> {
+  await host.shell(FLUSH_CACHES, { timeoutMs: COMMAND_MS });
 }
 
-export const correctRecords: RebuildTask = async (context) => {
-  if (!isDue(context)) return {};
-  const { print, run } = context;
+export async function correctRecords(context: RebuildContext): Promise<void> {
+  const { print, host } = context;
+  await context.begin("Correct the old addresses in this server's DNS zones, if you have agreed to that");
+  if (!isDue(context)) return;
   const printed = new Set<string>();
   let cause = '';
   // Each round plans again, because Samba changes some of its records while it starts.
@@ -37,20 +39,20 @@ export const correctRecords: RebuildTask = async (context) => {
       'status=0',
       ...commands.map((one) => `${one} </dev/null || status=1`),
       'exit $status',
-      '',
     ];
-    const { ok, stderr } = await run({ bytes: Buffer.from(script.join('\n')) }, CORRECTION_MS);
+    const { ok, stderr } = await host.shell(script.join('\n'), { timeoutMs: CORRECTION_MS });
     cause = ok ? '' : lastWords(stderr);
     return `${due.map(({ server }) => DNS_PROGRAMS[server.program]).join(' and ')} had old addresses.`;
   };
   const left = await waitUntil({ ...context, print: () => undefined }, PATIENCE_SECONDS, correct);
   if (left !== null && cause !== '') print(`Warning: a command that corrects DNS records has failed: ${cause}`);
   if (printed.size > 0) await flush(context);
-  return {};
-};
+}
 
 /** This follows the corrections on all servers of the site. */
-export const flushCaches: RebuildTask = async (context) => {
+export async function flushCaches(context: RebuildContext): Promise<void> {
+  // The end of the previous action tells the other servers that this one has corrected its records.
+  await context.begin('Empty the DNS caches after a correction');
+  await context.waitForOthers();
   if (isDue(context)) await flush(context);
-  return {};
-};
+}

@@ -6,13 +6,13 @@ import type { Snapshot } from '../../../../../contract/snapshot.ts';
 import { joinWithAnd } from '../../../../../contract/wording.ts';
 import { isLoopback } from '../../../../base/platform/socket-address.ts';
 import { mapLostAddresses } from '../../../../rebuild/lost-addresses.ts';
-import type { TaskContext } from '../../../../rebuild/task.ts';
 import { isJobsOnly } from '../../rebuild/jobs-only.ts';
-import { addressesOf } from '../join-site.ts';
 import { writeCorrection } from './correction-commands.ts';
 import { type DnsAnswer, type DnsServer, isAddressRecord, parseZones, ZONE_VERBS } from './read-zones.ts';
 import { findStaleRecords, listReusedAddresses, type Moves, type StaleRecord } from './stale-records.ts';
 import { servesDns } from '../../../../health/site-names.ts';
+import { addressesOf } from '../../../../rebuild/addresses.ts';
+import type { RebuildContext } from '../../../../rebuild/context.ts';
 
 export const SHELL_SETTINGS = 'export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"';
 const ANSWER_MS = 120_000;
@@ -32,12 +32,12 @@ interface Search {
 }
 
 /** A rehearsal only has the addresses of its table. */
-const mapAddresses = (context: TaskContext, hostAddresses: string[]): Moves['addresses'] => ({
+const mapAddresses = (context: RebuildContext, hostAddresses: string[]): Moves['addresses'] => ({
   ...(context.isLive && mapLostAddresses(context, hostAddresses)),
   ...addressesOf(context),
 });
 
-export const hasMoved = (context: TaskContext): boolean =>
+export const hasMoved = (context: RebuildContext): boolean =>
   !isJobsOnly(context) && Object.keys(mapAddresses(context, [])).length > 0;
 
 export function judgeServers(answer: DnsAnswer, moves: Moves): SearchedServer[] {
@@ -51,9 +51,10 @@ export function judgeServers(answer: DnsAnswer, moves: Moves): SearchedServer[] 
   });
 }
 
-export async function searchServers(context: TaskContext): Promise<Search> {
-  const script = Buffer.from([SHELL_SETTINGS, ZONE_VERBS, 'do_state_zones', ''].join('\n'));
-  const answer = parseZones((await context.run({ bytes: script }, ANSWER_MS, { isUnmasked: true })).stdout);
+export async function searchServers(context: RebuildContext): Promise<Search> {
+  const script = [SHELL_SETTINGS, ZONE_VERBS, 'do_state_zones'].join('\n');
+  const { stdout } = await context.host.shell(script, { timeoutMs: ANSWER_MS, isUnmasked: true });
+  const answer = parseZones(stdout);
   const production = context.comparing?.baseline()?.baseline.measurement.server?.zones ?? [];
   const moves = { addresses: mapAddresses(context, answer.addresses), production };
   return { answer, moves, servers: judgeServers(answer, moves) };
@@ -93,7 +94,7 @@ function listServed({ server, stale }: SearchedServer, { addresses }: Moves): Dn
 
 type ServerRecords = Pick<SiteHandover, 'dns' | 'served_dns' | 'dns_commands' | 'can_correct_dns' | 'unsearched'>;
 
-export async function listServerRecords(context: TaskContext): Promise<ServerRecords> {
+export async function listServerRecords(context: RebuildContext): Promise<ServerRecords> {
   if (!hasMoved(context)) return { dns: [] };
   const search = await searchServers(context);
   const { servers, moves } = search;
