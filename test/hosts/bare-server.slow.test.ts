@@ -19,6 +19,7 @@ import { isLongRun } from '../support/property-seed.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { spawnInTerminal } from '../support/at-terminal.ts';
+import { expectSameActions } from '../rules/same-actions.ts';
 
 useCheapScryptStandIn();
 
@@ -136,6 +137,8 @@ describe('a whole server', { timeout: FIRST_START_MS }, () => {
     expect(await countCuts(fresh)).toBe(1);
     expect(await fresh.run(SHOW_PACKAGES)).toBe(MERGED_PACKAGES);
   });
+
+  it('has done what its rehearsal did', () => expectSameActions(laptop.data));
 
   it('serves its users, and keeps closed what was closed', async () => {
     expect(await request(80)).toBe(SMALL_SERVER.page);

@@ -11,6 +11,7 @@ import { ENROLL, RECOVERY_ANSWERS } from '../support/hosts/operator.ts';
 import { BACK_UP_ROOT, DUMP, type Mill, moveOn, psql, startMill } from '../support/hosts/projects/mill.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { expectSameActions } from '../rules/same-actions.ts';
 
 useCheapScryptStandIn();
 
@@ -85,6 +86,8 @@ describe('a site', { timeout: FIRST_START_MS }, () => {
     );
     expect(filesWith(laptop.data, 'made-up-copy-7Rw')).toEqual([]);
   });
+
+  it('has done what its rehearsal did', () => expectSameActions(laptop.data));
 
   it('resolves its names in both directions', async () => {
     const resolver = new Resolver();

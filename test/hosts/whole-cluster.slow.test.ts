@@ -31,6 +31,7 @@ import { type Registry, startRegistry } from '../support/hosts/registry.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
 import { pack } from '../support/second-laptop.ts';
 import { filesWith } from '../support/secret-traces.ts';
+import { expectSameActions } from '../rules/same-actions.ts';
 
 useCheapScryptStandIn();
 
@@ -248,3 +249,5 @@ it('moves the images to a new registry, and stops serving them', SLOW, async () 
   await succeed('normal', 'refresh');
   expect(filesWith(laptop.data, password)).toEqual([]);
 });
+
+it('has done what its rehearsal did', () => expectSameActions(laptop.data));

@@ -16,6 +16,7 @@ import { startRegistry } from '../support/hosts/registry.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { filesWith } from '../support/secret-traces.ts';
 import { useCheapScryptStandIn } from '../support/scrypt.ts';
+import { expectSameActions } from '../rules/same-actions.ts';
 
 useCheapScryptStandIn();
 
@@ -63,6 +64,7 @@ it('recovers it on a server that only admits ubuntu, with its jobs paused', SLOW
   await admin.office.server.destroy();
   second = await admin.lab.startHost({ ...OFFICE_HOST, name: 'app2', sudoUser: 'ubuntu' });
   ({ incident } = await admin.recover(second));
+  expectSameActions(admin.cli.data);
   const { stdout } = await admin.cli.run('normal');
   expect(stdout.match(/srv\/exports \(1 file\)/gu), stdout).toHaveLength(1);
   expect(await second.run("grep -rE '^[^#].*(backup.sh|crm invoices)' /etc/cron* /var/spool/cron || true")).toBe('');

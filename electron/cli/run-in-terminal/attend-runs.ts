@@ -77,26 +77,27 @@ export async function attendRuns<T>(
   }
 }
 
+const VIEW_INTERVAL_MS = 20_000;
+
 /** An answers file confirms the cutover at once, so the findings are printed as soon as they exist, and again on a resume. */
 function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalPrompt, live: LiveRun): () => void {
   const { id } = live;
   let shown = '';
+  let builtAt = 0;
   const show = (): void => {
     if (live.runState.mode !== 'live') return;
     const view = folder.runs.view(id);
+    builtAt = performance.now();
     const [summary, ...rows] = formatComparisons(terminal, [view.rebuild?.comparison ?? []].flat(), { isBrief: true });
     const compared = summary === undefined ? [] : [`${systemName(view.system)}: ${summary}`, ...rows].map(toOneLine);
     const text = [...compared, ...formatCutoverFindings(view)].join('\n');
     if (text !== '' && text !== shown) questions.print(text);
     shown = text;
   };
-  const backups = new Set<unknown>();
   // The view of a run with a hundred restore steps is too slow to build after each.
-  const isFirstOrLast = (backup: unknown): boolean => {
-    const isFirst = !backups.has(backup);
-    backups.add(backup);
+  const isDue = (): boolean => {
     const open = live.runState.order.filter(({ state }) => state === 'pending' || state === 'running');
-    return isFirst || !open.some(({ plan }) => stageRequestOf(plan.block));
+    return performance.now() - builtAt > VIEW_INTERVAL_MS || !open.some(({ plan }) => stageRequestOf(plan.block));
   };
   show();
   return folder.runs.subscribe((news) => {
@@ -105,8 +106,7 @@ function showFindingsBeforeCutover({ folder, terminal, questions }: TerminalProm
     const step =
       type === 'step.result' ? live.runState.order.find(({ plan }) => plan.path === data['step']) : undefined;
     const verb = step?.plan.block.at?.verb;
-    if ((type === 'backup.restored' && isFirstOrLast(data['backup'])) || verb === 'compare' || verb === 'hand-over')
-      show();
+    if ((type === 'backup.restored' && isDue()) || verb === 'compare' || verb === 'hand-over') show();
   });
 }
 

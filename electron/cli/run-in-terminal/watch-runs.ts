@@ -108,7 +108,7 @@ export function watchRuns(
     if (news.kind !== 'event' || !isOfStep(news.event)) return;
     const run = folder.runs.live(news.run)?.runState ?? folder.runs.stateOf(news.run);
     const prefix = namesSystems ? `${systemName(run.created.system)}: ` : '';
-    showWarnings(run, news.event, prefix);
+    if (!isWithinStep(news.event) || 'captures' in news.event.data) showWarnings(run, news.event, prefix);
     if (isWithinStep(news.event)) return;
     const step = news.event.data['step'];
     const own = typeof step === 'string' ? folder.runs.stepProgress(news.run, step) : null;

@@ -120,9 +120,6 @@ export async function moveSite(context: RebuildContext): Promise<void> {
   records.recordMove(needsKey);
 }
 
-/** The cutover waits for the search. */
-const SECONDS = 30;
-
 type Found = Pick<SiteHandover, 'databases' | 'old_addresses' | 'unsearched'>;
 
 /**
@@ -142,7 +139,7 @@ async function findAddressesInDatabases(context: RebuildContext): Promise<Found>
   const search = withReaders(signal, async (readers) => {
     lost = mapLostAddresses(context, (await readers.addresses?.()) ?? []);
     const addresses = Object.keys(lost);
-    return addresses.length === 0 ? undefined : readers.searchDatabases?.({ deployment, addresses, seconds: SECONDS });
+    return addresses.length === 0 ? undefined : readers.searchDatabases?.({ deployment, addresses });
   });
   const { found = [], incomplete = [] } = (await search.catch(() => ({ found: [], incomplete: holders }))) ?? {};
   if (found.length + incomplete.length === 0) return {};

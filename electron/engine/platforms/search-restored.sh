@@ -1,27 +1,17 @@
 #!/bin/sh
 # The requests that search the small text files of a rebuilt host. They never print a file's content.
 
-# Runs $program with the files. Logs, mail, libraries and a cache that Samba rewrites are left out.
-# Arguments: DEPTH FOLDER...
-visit_small_files() {
-  depth=$1
-  shift
-  timeout 10 find -H "$@" -xdev -maxdepth "$depth" \( -name '*.blackstart-*' -o -name .git -o -name .cache \
-    -o -name node_modules -o -name vendor -o -name site-packages -o -name Maildir -o -path /var/mail \
-    -o -name log -o -name logs \) -prune -o -type f -size -256k ! -name '*[._]log' ! -name '*[._]log[.-]*' \
-    ! -name 'known_hosts*' ! -name '*history' ! -name dns_update_cache -exec sh -c "$program; :" "$wanted" {} +
-}
-
-# Fails if it is incomplete. Settings are near the top, so those levels are then searched by themselves.
+# Runs $program with the files in the folders. Logs, mail, libraries and a cache that Samba rewrites are left out.
+# Each batch prints an empty line, which shows that the search makes progress.
 search_small_files() {
   for folder; do
     shift
     if [ -e "$folder" ]; then set -- "$@" "$folder"; fi
   done
-  if [ $# -eq 0 ] || visit_small_files 99 "$@"; then return; fi
-  echo
-  visit_small_files 3 "$@"
-  return 1
+  [ $# -eq 0 ] || find -H "$@" -xdev \( -name '*.blackstart-*' -o -name .git -o -name .cache \
+    -o -name node_modules -o -name vendor -o -name site-packages -o -name Maildir -o -path /var/mail \
+    -o -name log -o -name logs \) -prune -o -type f -size -256k ! -name '*[._]log' ! -name '*[._]log[.-]*' \
+    ! -name 'known_hosts*' ! -name '*history' ! -name dns_update_cache -exec sh -c "$program; echo" "$wanted" {} +
 }
 
 # Prints PATH:LINE:ADDRESS. Arguments: ADDRESS_LINES FOLDER...

@@ -13,7 +13,7 @@ import {
 import { FIXTURES } from './fixtures.ts';
 
 it.each(ENGINES.filter(({ measuring }) => measuring.searchScript !== undefined))(
-  '$id names where a whole address is, and says if its time ran out',
+  '$id names where a whole address is',
   { timeout: 600_000 },
   async ({ id, file, measuring: { searchScript = '' } }) => {
     const folder = mkdtempSync(join(tmpdir(), 'search-'));
@@ -22,15 +22,13 @@ it.each(ENGINES.filter(({ measuring }) => measuring.searchScript !== undefined))
     await database.add('ldap://lantern@10.0.1.5:389');
     await database.add('10.0.1.66');
     const path = file === undefined ? '-' : databaseOf(database.target).address;
-    const search = (seconds: number, ...addresses: string[]) => {
-      const args = ['-c', searchScript, 'sh', path, String(seconds), addressPattern(addresses), ...addresses];
+    const search = (...addresses: string[]) => {
+      const args = ['-c', searchScript, 'sh', path, addressPattern(addresses), ...addresses];
       const { stdout } = spawnSync('sh', args, { env: { PATH: process.env['PATH'], ...database.env } });
       expect(stdout.toString()).not.toContain('lantern');
       return parseSearch('db', stdout.toString());
     };
-    expect(search(30, 'fd00::5', '10.0.1.5')).toMatchObject({ found: [{ holder: 'db' }], incomplete: [] });
-    expect(search(30, '10.0.1.6', '0.0.1.5')).toEqual({ found: [], incomplete: [] });
-    // These servers get a timeout of at least a millisecond, which is enough for two rows.
-    if (id !== 'postgres' && id !== 'mysql') expect(search(-1, '10.0.1.7').incomplete).toEqual(['db']);
+    expect(search('fd00::5', '10.0.1.5')).toMatchObject({ found: [{ holder: 'db' }], incomplete: [] });
+    expect(search('10.0.1.6', '0.0.1.5')).toEqual({ found: [], incomplete: [] });
   },
 );

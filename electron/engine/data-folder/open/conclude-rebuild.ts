@@ -123,8 +123,8 @@ async function listKnownFindings(folder: RebuildFolder, run: string): Promise<Fi
   }
 }
 
-function listOtherSystems({ incidents }: RebuildFolder, { system, incident }: RunView): string[] {
-  const members = incident === undefined ? [] : incidents.show(incident.id).members;
+function listOtherSystems({ journal }: RebuildFolder, { system, incident }: RunState['created']): string[] {
+  const members = incident === undefined ? [] : findIncident(journal, incident.id).members;
   return members.map((member) => member.system).filter((name) => name !== system);
 }
 
@@ -212,7 +212,7 @@ export function createRebuildRecords(
         comparison: summariseComparison(view),
       });
     },
-    listOtherSystems: () => listOtherSystems(folder, folder.runs.view(run)),
+    listOtherSystems: () => listOtherSystems(folder, folder.runs.stateOf(run).created),
     listNewHostKeys() {
       const { incident } = folder.runs.stateOf(run).created;
       if (incident === undefined) return [];

@@ -1,16 +1,14 @@
 #!/bin/sh
-# Follows session.sh. Searches the smallest tables first, because settings are in those. An error can quote a row, so it is not shown.
-deadline=$(($(date +%s) + $2))
-limit="select from set_config(''statement_timeout'', greatest(1, ($deadline - extract(epoch from clock_timestamp())) * 1000)::bigint::text, false)"
-search="set row_security = off; set client_min_messages = error;
-  select '$limit', format(
+# Follows session.sh. An error can quote a row, so it is not shown.
+search="set row_security = off; set client_min_messages = error; set statement_timeout = 0; set lock_timeout = '30s';
+  select format(
     'select distinct ''='' || json_build_array(current_database(), %L::text, v.name) from only %s t, lateral (values %s) v (name, value) where v.value ~ %L',
     regexp_replace(c.oid::regclass::text, '^public[.]', ''), c.oid::regclass,
-    string_agg(format(case typname when 'bytea' then '(%L, encode(t.%I, ''escape''))' else '(%L, t.%I::text)' end, attname, attname), ', '), '$3')
+    string_agg(format(case typname when 'bytea' then '(%L, encode(t.%I, ''escape''))' else '(%L, t.%I::text)' end, attname, attname), ', '), '$2')
   from pg_class c join pg_attribute on attrelid = c.oid join pg_type y on y.oid = atttypid
   where c.oid >= 16384 and relkind in ('r', 'm') and relispopulated and relpersistence <> 't'
     and attnum > 0 and typcategory in ('S', 'I', 'A', 'U', 'C') and typname <> 'uuid'
-  group by c.oid order by pg_table_size(c.oid) \\gexec"
+  group by c.oid \\gexec"
 names=$(run -c "select regexp_replace(encode(convert_to(datname, 'UTF8'), 'hex'), '..', '%\\&', 'g')
   from pg_database where datallowconn and not datistemplate and datconnlimit <> -2") || exit
 {

@@ -1,7 +1,6 @@
 #!/bin/sh
 # Follows login.sh. Names only the keyspace, because a key can be a secret.
-deadline=$(($(date +%s) + $2))
-shift 3
+shift 2
 
 # Returns the next cursor, and what this page has shown.
 page='
@@ -30,7 +29,6 @@ keyspaces=$($BLACKSTART_CLIENT info keyspace) || exit
 for number in $(printf '%s\n' "$keyspaces" | sed -n 's/^db\([0-9]*\):.*/\1/p'); do
   cursor=''
   while [ "$cursor" != 0 ]; do
-    [ "$(date +%s)" -lt "$deadline" ] || exit 0
     reply=$($BLACKSTART_CLIENT -n "$number" eval "$page" 0 "${cursor:-0}" "$@")
     cursor=${reply% *}
     case $reply in

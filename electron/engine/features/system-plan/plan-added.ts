@@ -257,17 +257,24 @@ function addBackups(plan: SystemPlan, covers: AddedSystemRequest['covers'], meas
     return { ...one, name, entry, passphraseFor: plan.existing?.secrets?.[secret] === undefined ? null : secret };
   });
   const restores = backups.flatMap((backup, index) =>
-    (groups[index] ?? []).map(({ item, offer: { import: imported, only, database } }) => ({
-      item,
-      // A check only selects among the databases of the backup itself, so a nested dump needs no further entry.
-      backup: only === undefined ? backupOfDatabase(plan, backup, database) : backup.name,
-      database: only && database && escapeTemplate(database),
-      only: only && escapeTemplate(only),
-      import: imported,
-    })),
+    (groups[index] ?? []).map(({ item, offer: { import: imported, only, database } }) => {
+      // Each entry's test loads the whole dump. The comparison with production covers all of its databases at once.
+      const sharesEntry = only !== undefined || (measured.includes(item) && !hasOwnChecks(backup.entry));
+      return {
+        item,
+        backup: sharesEntry ? backup.name : backupOfDatabase(plan, backup, database),
+        database: sharesEntry ? database && escapeTemplate(database) : undefined,
+        only: only && escapeTemplate(only),
+        import: imported,
+      };
+    }),
   );
   return { backups, restores };
 }
+
+/** They are written for the entry's database, and would fail in any other. */
+const hasOwnChecks = ({ rows, assert, app_key }: PlannedBackup['entry']): boolean =>
+  [rows, assert, app_key].some((field) => field !== undefined);
 
 /** The checks are few, so that the system file stays short. Comparing each backup with the one before does the rest. */
 function toTried(covers: AddedSystemRequest['covers'], measured: readonly string[]): TriedBackup {

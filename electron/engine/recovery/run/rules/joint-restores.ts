@@ -2,7 +2,7 @@
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { actionsOf, type StepAction, stageRequestOf } from '../../../../contract/step.ts';
 import { runbookOf } from '../state/plan.ts';
-import { requireStep, type RunState, type StepState, valuesInScope } from '../state/state.ts';
+import { requireStep, type RunState, type StepState, valueInScope } from '../state/state.ts';
 import { loadsBeside, readsData } from './interrupted-transfer.ts';
 import { downWithAlternate, isUnneededFallback, modeRule } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';
@@ -10,7 +10,7 @@ import { evaluateCondition } from './template-variables.ts';
 function replacesLiveData(runState: RunState, { plan }: StepState): boolean {
   const request = stageRequestOf(plan.block);
   if (runState.mode !== 'live' || request === undefined || request.replace === false || request.is_new) return false;
-  return request.was_occupied === undefined || valuesInScope(runState, plan.scope)['target_occupied'] !== 'false';
+  return request.was_occupied === undefined || valueInScope(runState, plan.scope, 'target_occupied') !== 'false';
 }
 
 /** A step whose condition is still open may never run, and a call that has not started has no parameters. */

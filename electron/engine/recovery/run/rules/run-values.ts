@@ -1,7 +1,7 @@
 /** Pure functions that list a run's parameters, the steps that use them and whether they can be changed. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import { pathInScope, runbookOf, type RunPlan } from '../state/plan.ts';
-import { approvalRequirement, type RunState, type StepState, stepAndCallers, valuesInScope } from '../state/state.ts';
+import { approvalRequirement, type RunState, type StepState, stepAndCallers, valueInScope } from '../state/state.ts';
 import type { ValueView } from '../../../../contract/run/unplanned.ts';
 import { findRestorePointParams } from '../../point-selection/restore-point-params.ts';
 import { valuesFilledInto } from '../../../base/shell/template.ts';
@@ -121,5 +121,5 @@ export function viewRunValues(runState: RunState): ValueView[] {
 
 /** A called runbook uses its defaults until the call starts. */
 export function presentValue(runState: RunState, scope: string, name: string): string {
-  return valuesInScope(runState, scope)[name] ?? findFrozenRunbook(runState, scope).params[name] ?? '';
+  return valueInScope(runState, scope, name) ?? findFrozenRunbook(runState, scope).params[name] ?? '';
 }

@@ -353,6 +353,12 @@ export function valuesInScope(run: RunState, scope: string): Record<string, stri
   return values;
 }
 
+/** Like `valuesInScope`, for one name. A hundred restores capture thousands of values. */
+export function valueInScope(run: RunState, scope: string, name: string): string | undefined {
+  const captured = capturesInScope(run, scope).findLast((captures) => Object.hasOwn(captures, name));
+  return (captured ?? paramsInScope(run, scope))[name];
+}
+
 /** Returns one object for each step. A step's object is replaced when it captures a value, and is never changed. */
 export const capturesInScope = (run: RunState, scope: string): StepState['captures'][] =>
   run.order.filter(({ plan }) => plan.scope === scope).map(({ captures }) => captures);

@@ -35,7 +35,6 @@ import { measureLoss, namesOwnRpo } from './step-result.ts';
 import { imagesOfSnapshot, imagesOfSystem } from '../../../snapshots/store/database-images.ts';
 import { printProgress } from './print-progress.ts';
 import { findNamespaces } from './production-namespaces.ts';
-import type { PreparedInput } from '../../../restore/staging/prepared-input.ts';
 import { leadingRestore } from '../../../rebuild/leading-restore.ts';
 import { NO_TARGET } from '../../../restore/step/discarding-target.ts';
 import type { ResultData } from '../rules/common-events.ts';
@@ -50,6 +49,7 @@ import { targetPolicyOf } from './target-policy.ts';
 import { findDatabaseHost } from './database-host.ts';
 import { summarizeLosses } from '../../point-selection/point-findings.ts';
 import { recordCaveats } from './record-findings.ts';
+import type { Restored } from '../../../restore/step/routes/route.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -81,7 +81,6 @@ interface Staging {
 }
 
 /** The facts of a backup, or the reason why it cannot be restored. */
-export type Restored = PreparedInput | CheckVerdict;
 
 interface OpenedBackup {
   /** Selects the restore point, and sends its data to the target's staging area. */

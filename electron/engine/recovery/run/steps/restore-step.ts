@@ -15,12 +15,13 @@ import { describeResumable, isTransferring, isUnopened, readsData } from '../rul
 import { requireStep, type StepState } from '../state/state.ts';
 import { awaitsStore, WAITING_FOR_STORE } from './backup-read.ts';
 import { FolderTurn } from './folder-turn.ts';
-import { causeOf, openBackup, type Restored } from './open-step-backup.ts';
+import { causeOf, openBackup } from './open-step-backup.ts';
 import { type RowRunner, withOutcome } from './row-runner.ts';
 import type { RowStep } from './row-steps.ts';
 import { ConnectionLost } from './ssh-problems.ts';
 import { captureFacts, StepReceiver, type TargetFailure } from './step-receiver.ts';
 import { targetPolicyOf } from './target-policy.ts';
+import type { Restored } from '../../../restore/step/routes/route.ts';
 
 const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;

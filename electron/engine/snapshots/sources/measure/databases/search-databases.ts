@@ -13,8 +13,6 @@ import { FIND_ADDRESSES, NO_DATABASE } from './verbs.ts';
 export interface SearchRequest {
   deployment: Deployment;
   addresses: readonly string[];
-  /** For each server and each file. */
-  seconds: number;
 }
 
 export interface DatabaseSearch {
@@ -25,7 +23,8 @@ export interface DatabaseSearch {
 
 const Place = z.tuple([z.string(), z.string(), z.string()]);
 const MAX_BYTES = 16 * 1024 ** 2;
-const GRACE_MS = 30_000;
+/** A script is silent while it reads a table, and gives up by itself on one that is locked. */
+const SILENCE_MS = 6 * 3_600_000;
 
 /** It matches whole addresses, means the same in every engine, and needs no quoting in SQL. */
 export function addressPattern(addresses: readonly string[]): string {
@@ -50,11 +49,11 @@ export function parseSearch(holder: string, output: string): DatabaseSearch {
 export async function searchDatabases(
   host: ProductionHost,
   access: DatabaseAccess,
-  { deployment, addresses: given, seconds }: SearchRequest,
+  { deployment, addresses: given }: SearchRequest,
 ): Promise<DatabaseSearch> {
   const addresses = given.filter((address) => isIP(address) !== 0 && !address.includes('%'));
-  const args = [String(seconds), addressPattern(addresses), ...addresses];
-  const limits = { maxBytes: MAX_BYTES, timeoutMs: seconds * 1000 + GRACE_MS };
+  const args = [addressPattern(addresses), ...addresses];
+  const limits = { maxBytes: MAX_BYTES, timeoutMs: SILENCE_MS };
   const results: DatabaseSearch[] = [];
   const add = (holder: string, answer: HostAnswer | null): void =>
     void results.push(parseSearch(holder, answer?.stdout.toString() ?? ''));

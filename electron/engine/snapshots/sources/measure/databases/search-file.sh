@@ -1,5 +1,5 @@
 #!/bin/sh
-# Searches a database file of a rebuilt site. Arguments: PATH DATABASE_ENGINE SECONDS PATTERN ADDRESS...
+# Searches a database file of a rebuilt site. Arguments: PATH DATABASE_ENGINE PATTERN ADDRESS...
 # shellcheck disable=SC2154 # database_file and file_searcher set the variables.
 do_search_database_file() {
   database_file "$1" ''
