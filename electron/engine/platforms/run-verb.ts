@@ -1,7 +1,7 @@
 /** What each step of a rebuild does. The platform supplies the parts that differ. */
 import { moveSite, handOver } from './hand-over.ts';
 import { platformOf } from './registry.ts';
-import { EngineCall } from '../../contract/engine-work.ts';
+import type { EngineCall } from '../../contract/engine-work.ts';
 import { createTurns } from '../base/platform/turns.ts';
 import { runClientChecks } from '../health/client-checks.ts';
 import type { RebuildContext } from '../rebuild/context.ts';

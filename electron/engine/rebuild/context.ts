@@ -21,10 +21,10 @@ import type { CatchUpRequest, CaughtUp } from './catch-up.ts';
 import type { RestorePointSlot } from '../../contract/restore-points.ts';
 import type { RunClients } from './run-clients.ts';
 import type { Examination } from './restored-secrets.ts';
-import { KubeTarget } from '../../contract/engine-work.ts';
-import { ResolvedTargets } from '../runbooks/system-file/resolved-targets.ts';
+import type { KubeTarget } from '../../contract/engine-work.ts';
+import type { ResolvedTargets } from '../runbooks/system-file/resolved-targets.ts';
 import type { ResolvedTarget } from '../runbooks/system-file/targets/target-behaviour.ts';
-import { Host } from './host.ts';
+import type { Host } from './host.ts';
 
 export interface RebuildContext {
   /** The system's host or cluster. For a cluster, commands run on this laptop. */

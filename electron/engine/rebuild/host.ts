@@ -1,7 +1,7 @@
 /** Runs the commands of a rebuild. Their output is not recorded by default, because it may contain secrets. */
 import type { HostKey } from '../../contract/host-key.ts';
-import { RefusedLogin } from '../../contract/host-address.ts';
-import { EnvValue } from '../../contract/step.ts';
+import type { RefusedLogin } from '../../contract/host-address.ts';
+import type { EnvValue } from '../../contract/step.ts';
 import { toSentence } from '../../contract/wording.ts';
 import { summarizeErrors } from '../base/tool/last-words.ts';
 import type { ToolInput, ToolOutcome } from '../base/tool/tool.ts';

@@ -10,7 +10,7 @@ import { HostFacts } from './host-facts.ts';
 import type { CheckRequest } from './platform.ts';
 import { listUnreviewedPackages } from './unreviewed-packages.ts';
 import { findValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
-import { Host } from './host.ts';
+import type { Host } from './host.ts';
 
 const FUNCTIONS = scriptFile(new URL('./packages.sh', import.meta.url));
 const HOW_TO_CONSENT = 'The recovery installs it if you accept the offer before the start. Otherwise:';

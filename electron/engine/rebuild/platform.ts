@@ -8,7 +8,7 @@ import type { SnapshotStore } from '../snapshots/store/store.ts';
 import type { HostFacts } from './host-facts.ts';
 import type { RecoverySizes } from './restored-sizes.ts';
 import type { ProductionHost } from '../snapshots/sources/production-host.ts';
-import { PageRequest } from '../../contract/engine-work.ts';
+import type { PageRequest } from '../../contract/engine-work.ts';
 import type { SiteMove, RebuildContext } from './context.ts';
 import type { CommandResult } from './host.ts';
 

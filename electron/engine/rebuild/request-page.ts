@@ -14,7 +14,7 @@ import { addressesOf } from './addresses.ts';
 import { describeRenewal, isOfHealthCheck } from './expired-certificates.ts';
 import { serviceOnPort, ServiceWatch } from './service-watch.ts';
 import { APPLICATIONS } from '../applications/catalogue.ts';
-import { PageRequest } from '../../contract/engine-work.ts';
+import type { PageRequest } from '../../contract/engine-work.ts';
 import { tokenEnv } from '../runbooks/system-file/health-check-token.ts';
 import { findValue } from '../runbooks/system-file/rebuild/rebuild-values.ts';
 import type { RebuildContext } from './context.ts';

@@ -2,7 +2,7 @@
  * Finds the programs in a command line, including nested ones: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh
  * -c`.
  */
-import { stageRequestOf, type StepBlock, StepAction } from '../../../contract/step.ts';
+import { type StepAction, stageRequestOf, type StepBlock } from '../../../contract/step.ts';
 import { programBaseName, skipFolderPrefix } from '../../base/shell/placed-command.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';

@@ -35,34 +35,9 @@ export function compileRestore(
   const backup = findBackup(step, placer.resolver);
   const place = placer.place();
   const database = databaseOf(place.definition);
-  const into = restoreKindOf(place);
-  const mode = modeOf(step, database);
   const prefix = step.id.replaceAll('-', '_').slice(0, 48);
-  const named = (word: string): string => `${prefix}_${word}`;
-  const { owner } = place.behaviour.fields;
-  const target = targetOf(place);
-  const isNewHost = step.new_host === true && !place.isTemporary;
-  const host = hostOfDump(place);
-  const loadTarget: LoadTarget = {
-    into,
-    mode,
-    owner,
-    named,
-    name: target,
-    isTemporary: place.isTemporary,
-    hasOwnHost: hasOwnHost(place),
-    isNewHost,
-    hasProductionOwner: hasProductionOwner(isNewHost, placer.resolver),
-    databaseFiles: databaseFilesIn(place, placer.resolver),
-    isInFolder: isInFolder(database, placer.resolver),
-    program: database?.engine.loading.programOf?.(database.target),
-    client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
-    withFeeder: (argv) => (host === null ? undefined : placer.behindScript(place, host, argv)),
-    isInContainer: machineOf(place) !== host,
-    withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
-    onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
-    fact: (fact) => `{{${named(fact)}}}`,
-  };
+  const loadTarget = loadTargetOf(step, placer, prefix);
+  const { into, mode, name: target, owner, isNewHost } = loadTarget;
   const { system } = placer.resolver;
   const stage: StageRequest = {
     name: step.backup,
@@ -83,7 +58,7 @@ export function compileRestore(
     volume: volumeOf(place),
     owner: owner ?? '',
     is_new: isNewFolder(system?.places?.[step.on]) ? true : undefined,
-    was_occupied: isNewHost ? '{{target_occupied}}' : undefined,
+    was_occupied: isNewHost === true ? '{{target_occupied}}' : undefined,
     new_ids: newIdsOf(loadTarget, placer.resolver),
     shell: shellOf(place, placer),
     saves_dump: placeOfSavedDump(loadTarget),
@@ -97,6 +72,34 @@ export function compileRestore(
       ...unsealingAfter(step, placer),
     ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
+  };
+}
+
+function loadTargetOf(step: Restore, placer: StepPlacer, prefix: string): LoadTarget {
+  const place = placer.place();
+  const database = databaseOf(place.definition);
+  const named = (word: string): string => `${prefix}_${word}`;
+  const isNewHost = step.new_host === true && !place.isTemporary;
+  const host = hostOfDump(place);
+  return {
+    into: restoreKindOf(place),
+    mode: modeOf(step, database),
+    owner: place.behaviour.fields.owner,
+    named,
+    name: targetOf(place),
+    isTemporary: place.isTemporary,
+    hasOwnHost: hasOwnHost(place),
+    isNewHost,
+    hasProductionOwner: hasProductionOwner(isNewHost, placer.resolver),
+    databaseFiles: databaseFilesIn(place, placer.resolver),
+    isInFolder: isInFolder(database, placer.resolver),
+    program: database?.engine.loading.programOf?.(database.target),
+    client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
+    withFeeder: (argv) => (host === null ? undefined : placer.behindScript(place, host, argv)),
+    isInContainer: machineOf(place) !== host,
+    withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
+    onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
+    fact: (fact) => `{{${named(fact)}}}`,
   };
 }
 

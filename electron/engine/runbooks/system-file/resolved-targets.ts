@@ -14,7 +14,7 @@ import { listOutsideDatabases } from './cluster/outside-databases.ts';
 import { databasePodName, inDatabasePod, sandboxClusterOf } from './cluster/sandbox-cluster.ts';
 import { modelOf } from './platforms/models.ts';
 import type { PlatformModel } from './platforms/platform-model.ts';
-import { TargetUse } from '../../../contract/engine-work.ts';
+import type { TargetUse } from '../../../contract/engine-work.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';

@@ -22,7 +22,7 @@ import {
   UNUSED_LABEL,
 } from './restore-objects.ts';
 import { findWritableLocation } from './locations.ts';
-import { VeleroRequest } from '../../../../contract/engine-work.ts';
+import type { VeleroRequest } from '../../../../contract/engine-work.ts';
 import type { RebuildContext } from '../../../rebuild/context.ts';
 import { failWith, RebuildProblem } from '../../../rebuild/host.ts';
 import { waitUntil } from '../../../rebuild/wait-until.ts';

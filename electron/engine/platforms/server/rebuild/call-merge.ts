@@ -116,7 +116,8 @@ export function runMerge(context: RebuildContext, args: readonly string[], call:
   const onLine = (line: string): void => {
     for (const text of parseAnswer(line)('waiting')) context.print(text);
   };
-  return context.host.try(script([CALL_MERGE]), input, {
+  // The program reads its arguments from the input. This one names the call in the audit log.
+  return context.host.try(script([CALL_MERGE], args[0] ?? ''), input, {
     timeoutMs,
     isUnmasked: true,
     isNewLogin: call.isNewLogin,

@@ -3,7 +3,7 @@ import { script } from '../../../databases/core/load-target.ts';
 import { pausedUnits, releasedUnits, type Unit, unitsOf } from './units.ts';
 import { judgeStart, judgeStopped, requireStarted } from '../../../rebuild/failed-services.ts';
 import { posix } from 'node:path';
-import { SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
+import { type SiteHandover, WAL_ARCHIVE } from '../../../../contract/rebuild.ts';
 import { isStandby } from '../../../../contract/snapshot.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { scriptFile } from '../../../base/shell/script-file.ts';

@@ -2,7 +2,7 @@
 import { script } from '../../../databases/core/load-target.ts';
 import { withProgress } from '../../../base/tool/transfer-meter.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
-import { SnapshotImage } from '../../../../contract/snapshot.ts';
+import type { SnapshotImage } from '../../../../contract/snapshot.ts';
 import { formatBytes } from '../../../../contract/wording.ts';
 import type { ToolInput } from '../../../base/tool/tool.ts';
 import { addressesOf, withNewAddresses } from '../../../rebuild/addresses.ts';

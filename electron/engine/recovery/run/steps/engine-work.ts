@@ -1,4 +1,5 @@
 /** Runs the action that a function of the engine does. Each of its commands is journaled before it starts. */
+import { isDeepStrictEqual } from 'node:util';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -11,11 +12,11 @@ import type { RunContext } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
 import { waitForRebuiltHost } from './rebuilt-host.ts';
-import { EngineWork, EngineCall } from '../../../../contract/engine-work.ts';
+import { type EngineWork, EngineCall } from '../../../../contract/engine-work.ts';
 import { toCommandResult, RebuildProblem, type RebuildCommand, type CommandResult } from '../../../rebuild/host.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { createRebuildContext, type RebuildChannel } from './rebuild-context.ts';
-import { RowRunner } from './row-runner.ts';
+import type { RowRunner } from './row-runner.ts';
 import { type RowStep, commandRow } from './row-steps.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
@@ -69,8 +70,8 @@ class JournaledChannel implements RebuildChannel {
   readonly print: RowRunner['print'];
   readonly #runner: RowRunner;
   readonly #row: RowStep;
-  /** A poll repeats its command, which is journaled once. */
-  #intent: { key: string; recorded: Promise<void> } | undefined;
+  /** A poll repeats its command and input, which are journaled once. */
+  #intent: { command: unknown; recorded: Promise<void> } | undefined;
 
   constructor(runner: RowRunner, row: RowStep) {
     this.#runner = runner;
@@ -118,7 +119,7 @@ class JournaledChannel implements RebuildChannel {
     const own = { ...execution, step: commandRow(this.#row.step, this.#row.key, [...argv], env).step };
     const prepared = prepareProgram(context, own);
     try {
-      await this.#recordIntent(prepared.shown);
+      await this.#recordIntent(prepared.shown, input);
       const output = collectOutput(command);
       const outcome = await recordSent(context, prepared, input, (stdin) =>
         runPreparedProgram(
@@ -150,11 +151,11 @@ class JournaledChannel implements RebuildChannel {
     this.#runner.printHeading(title);
   }
 
-  #recordIntent(shown: string[][]): Promise<void> {
+  #recordIntent(shown: string[][], input?: ToolRequest['stdin']): Promise<void> {
     const title = this.title ?? this.#row.key;
-    const key = JSON.stringify([title, shown]);
-    if (this.#intent?.key !== key)
-      this.#intent = { key, recorded: this.#runner.recordIntent(title, shown, this.#runner.execution.signal) };
+    const command = [title, shown, input];
+    if (this.#intent === undefined || !isDeepStrictEqual(this.#intent.command, command))
+      this.#intent = { command, recorded: this.#runner.recordIntent(title, shown, this.#runner.execution.signal) };
     return this.#intent.recorded;
   }
 

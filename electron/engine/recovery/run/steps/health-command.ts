@@ -8,7 +8,7 @@ import { type Attempt, judgeProgram } from './program-step.ts';
 import type { StepExecution } from './run-context.ts';
 import { REASON_CHARACTERS } from './engine-work.ts';
 import { observeRebuild } from './rebuild-context.ts';
-import { RowRunner } from './row-runner.ts';
+import type { RowRunner } from './row-runner.ts';
 
 /** The database already answered during the restore, so a query only has to outlast a restart. */
 const QUERY_PATIENCE_MS = 20_000;

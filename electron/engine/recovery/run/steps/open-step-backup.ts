@@ -80,8 +80,6 @@ interface Staging {
   receiverFor(ofStep: StageFacts): DataReceiver;
 }
 
-/** The facts of a backup, or the reason why it cannot be restored. */
-
 interface OpenedBackup {
   /** Selects the restore point, and sends its data to the target's staging area. */
   restore(): Promise<Restored>;

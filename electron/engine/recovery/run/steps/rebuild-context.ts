@@ -18,7 +18,7 @@ import { recordHealth } from './record-health.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
 import { secretsToMask } from '../../../base/secrets/mask-forms.ts';
 import type { Redactor } from '../../../base/secrets/redactor.ts';
-import { EngineWork, KubeTarget, NO_CLUSTER } from '../../../../contract/engine-work.ts';
+import { type EngineWork, KubeTarget, NO_CLUSTER } from '../../../../contract/engine-work.ts';
 import { actionsOf } from '../../../../contract/step.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { escapeTemplate } from '../../../base/shell/template.ts';

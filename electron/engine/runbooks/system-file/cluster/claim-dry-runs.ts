@@ -2,7 +2,7 @@
 import type { Step } from '../../../../contract/runbook.ts';
 import { actionsOf, isRebuild, stageRequestOf, type StepAction } from '../../../../contract/step.ts';
 import { claimPodName } from '../targets/claim.ts';
-import { EngineWork } from '../../../../contract/engine-work.ts';
+import type { EngineWork } from '../../../../contract/engine-work.ts';
 
 /** Returns the claim that a restore step mounts, and the work that does so. */
 function findMount({ block }: Step): { claim: string; work: EngineWork } | undefined {

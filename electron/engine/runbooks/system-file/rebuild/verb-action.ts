@@ -10,13 +10,13 @@ import {
   SNAPSHOT_CAPTURES,
   TARGET_CAPTURES,
 } from '../../../../contract/rebuild.ts';
-import { StepAction } from '../../../../contract/step.ts';
-import { SystemFile } from '../../../../contract/system.ts';
+import type { StepAction } from '../../../../contract/step.ts';
+import type { SystemFile } from '../../../../contract/system.ts';
 import { hostParam, addressCapture } from '../cluster/outside-databases.ts';
 import { describeProviderRestores } from '../cluster/provider-snapshots.ts';
 import { engineAction } from '../engine-action.ts';
 import type { PlatformModel } from '../platforms/platform-model.ts';
-import { StepPlacer } from '../step-placer.ts';
+import type { StepPlacer } from '../step-placer.ts';
 import type { ResolvedTarget } from '../targets/target-behaviour.ts';
 import {
   listFollowedHosts,
