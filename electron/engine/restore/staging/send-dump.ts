@@ -118,7 +118,8 @@ class BufferedPass {
     const outline = await buffer((await this.pass.adapt?.(all, query)) ?? all);
     // The first of two loads also saves the dump, in its order.
     const isSaved = delivery.undo === 'swap' && engineOfFormat(engine)?.loading.loadsTwice === true;
-    const phases = await this.pass.planSessions?.(outline, !isSaved);
+    // If a load by table fails, a restore test repeats it in the dump's order. A load that cannot be repeated starts with that.
+    const phases = await this.pass.planSessions?.(outline, !isSaved && delivery.undo !== 'impossible');
     if (phases == null) throw new InconclusiveError('unsupported', 'Its rows may contain statements.');
     await dump.load(this.pass.findings().owned.form, phases, async (printed) => {
       // The load may only have failed because of its order.
