@@ -56,7 +56,7 @@ describe("the team's own scripts", { timeout: FIRST_START_MS }, () => {
       'recover',
       '--all',
       '--incident-start',
-      '1 min ago',
+      'now',
       '--operator',
       'Kim',
       '--answers',

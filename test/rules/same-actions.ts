@@ -43,6 +43,11 @@ const DIFFERENCES: readonly Difference[] = [
     action: /: Keep a copy of each file that will be replaced/u,
     because: 'It depends on which files the target already has',
   },
+  {
+    only: 'rehearsal',
+    action: /^install: (?:Confine the ingress controller|Isolate the namespace)$/u,
+    because: 'A sandbox shares its cluster',
+  },
 ];
 
 interface RunActions {

@@ -70,7 +70,7 @@ export const COMPOSE: HostPlatform = {
     // podman-compose can neither merge several documents in a file, nor create a container that stays stopped at boot.
     if (projectOf(context.snapshot()).engine === 'docker') {
       if (started.length === 0) await createPaused(context);
-      if (context.isLive) await writeHolds(context);
+      await writeHolds(context);
     }
     await connectDefaultBridge(context);
     await verifyContainers(context);
