@@ -141,14 +141,14 @@ describe('MariaDB', () => {
   });
   afterAll(() => source.stop());
 
-  it('loads all databases by table', async ({ onTestFinished }) => {
+  it('loads all databases in the order of the dump, because that load cannot be repeated', async ({ onTestFinished }) => {
     const empty = await startMariaDbSource();
     onTestFinished(() => empty.stop());
     const run = await restore('all.sql', dump, placeOf(empty, 'ledger'), { all_databases: true });
     expectLoadedOnTarget(run, '2 tables with 9,000 rows');
     expect(stateOf(empty, 'ledger')).toBe(stateOf(source, 'ledger'));
-    // The dump alters each table twice, and so does its session.
-    expect(empty.sql("SHOW GLOBAL STATUS LIKE 'Com_alter_table'")).toBe('Com_alter_table\t8\n');
+    // The dump alters each table twice. A session of its own would do so too.
+    expect(empty.sql("SHOW GLOBAL STATUS LIKE 'Com_alter_table'")).toBe('Com_alter_table\t4\n');
   });
 
   it('replaces a database, and keeps the previous one', async () => {
