@@ -141,7 +141,9 @@ describe('MariaDB', () => {
   });
   afterAll(() => source.stop());
 
-  it('loads all databases in the order of the dump, because that load cannot be repeated', async ({ onTestFinished }) => {
+  it('loads all databases in the order of the dump, because that load cannot be repeated', async ({
+    onTestFinished,
+  }) => {
     const empty = await startMariaDbSource();
     onTestFinished(() => empty.stop());
     const run = await restore('all.sql', dump, placeOf(empty, 'ledger'), { all_databases: true });

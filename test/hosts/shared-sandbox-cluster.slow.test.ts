@@ -107,8 +107,7 @@ it(
         stream.on('data', (chunk: Buffer) => {
           output += chunk.toString();
           // Gitea is the third system to be compared. While the process is stopped, the sandbox stays.
-          if ((output.match(/"step\.intent".*"step":"compare"/gu) ?? []).length >= 3)
-            resolve(child.kill('SIGSTOP'));
+          if ((output.match(/"step\.intent".*"step":"compare"/gu) ?? []).length >= 3) resolve(child.kill('SIGSTOP'));
         });
       child.once('exit', () => reject(new Error(output.slice(-3000))));
     });

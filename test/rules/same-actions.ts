@@ -48,6 +48,11 @@ const DIFFERENCES: readonly Difference[] = [
     action: /^install: (?:Confine the ingress controller|Isolate the namespace)$/u,
     because: 'A sandbox shares its cluster',
   },
+  {
+    only: 'live',
+    action: /: (?:Stop and pause the units|Release the units that are not paused)/u,
+    because: 'A later restore point can bring the first service of a server',
+  },
 ];
 
 interface RunActions {

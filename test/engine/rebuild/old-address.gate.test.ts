@@ -48,5 +48,5 @@ it('names the file and the line with a command that works, and finds keys by the
   expect(readFileSync(`${folder}/app.conf`, 'utf8')).toMatch(/113\.70\n.*113\.20:80/u);
 
   const keys = await searchRestored(context, 'find_keys', () => PRIVATE_KEY.source);
-  expect([keys?.isComplete, keys?.output.slice(66)]).toEqual([true, `${folder}/authority\n`]);
+  expect([keys?.isComplete, keys?.output.slice(66).trimEnd()]).toEqual([true, `${folder}/authority`]);
 });

@@ -1,14 +1,14 @@
 /** Runs the action that a function of the engine does. Each of its commands is journaled before it starts. */
 import { isDeepStrictEqual } from 'node:util';
 import { describeError, EngineError } from '../../../../contract/errors.ts';
-import type { ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
+import type { OutputSink, ToolOutcome, ToolRequest } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
 import { type AwaitedSystems, NONE_AWAITED } from '../state/awaited-systems.ts';
 import { systemName, joinWithAnd } from '../../../../contract/wording.ts';
 import { runPreparedProgram, prepareProgram, type ProgramOptions, type PreparedProgram } from './program-step.ts';
 import { PackedSize } from '../../../base/tool/packed-size.ts';
 import { reachesHost } from './reaches-host.ts';
-import type { RunContext } from './run-context.ts';
+import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput } from './run-helper.ts';
 import { ConnectionLost, HostKeyNeeded, throwSshProblem } from './ssh-problems.ts';
 import { waitForRebuiltHost } from './rebuilt-host.ts';
@@ -16,7 +16,6 @@ import { type EngineWork, EngineCall } from '../../../../contract/engine-work.ts
 import { toCommandResult, RebuildProblem, type RebuildCommand, type CommandResult } from '../../../rebuild/host.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { createRebuildContext, type RebuildChannel } from './rebuild-context.ts';
-import type { RowRunner } from './row-runner.ts';
 import { type RowStep, commandRow } from './row-steps.ts';
 
 /** Captures and reasons are stored in events, whose size is limited. */
@@ -25,9 +24,22 @@ export const REASON_CHARACTERS = 1_800;
 const TENANT_POLL_MS = 500;
 const SMALLEST_BYTES = 1e6;
 
+/** Journals and prints the actions of one attempt of a step. */
+export interface ActionRunner {
+  context: RunContext;
+  execution: StepExecution;
+  attempt: number;
+  print: (text: string) => void;
+  onRestoresAllowed?: (() => void) | undefined;
+  printHeading(title: string): void;
+  rowSink(): OutputSink;
+  recordIntent(row: string, shown: string[][], signal: AbortSignal): Promise<void>;
+  recordCaptures(row: string, captures: Record<string, string>): Promise<void>;
+}
+
 /** @returns The result, and the title of the function's last action if it has begun one. */
 export async function executeEngineWork(
-  runner: RowRunner,
+  runner: ActionRunner,
   row: RowStep,
   work: EngineWork,
 ): Promise<{ data: ResultData; title: string | undefined }> {
@@ -67,13 +79,13 @@ class JournaledChannel implements RebuildChannel {
   title: string | undefined;
   /** Those that are not journaled yet. */
   captures: Record<string, string> = {};
-  readonly print: RowRunner['print'];
-  readonly #runner: RowRunner;
+  readonly print: ActionRunner['print'];
+  readonly #runner: ActionRunner;
   readonly #row: RowStep;
   /** A poll repeats its command and input, which are journaled once. */
   #intent: { command: unknown; recorded: Promise<void> } | undefined;
 
-  constructor(runner: RowRunner, row: RowStep) {
+  constructor(runner: ActionRunner, row: RowStep) {
     this.#runner = runner;
     this.#row = row;
     this.print = runner.print;

@@ -6,16 +6,15 @@ import { describeAssertion } from '../../../../contract/describe-assertion.ts';
 import { expectations } from '../../../runbooks/system-file/step-placer.ts';
 import { type Attempt, judgeProgram } from './program-step.ts';
 import type { StepExecution } from './run-context.ts';
-import { REASON_CHARACTERS } from './engine-work.ts';
+import { type ActionRunner, REASON_CHARACTERS } from './engine-work.ts';
 import { observeRebuild } from './rebuild-context.ts';
-import type { RowRunner } from './row-runner.ts';
 
 /** The database already answered during the restore, so a query only has to outlast a restart. */
 const QUERY_PATIENCE_MS = 20_000;
 
 /** Polls the command of a health check, and gives up as soon as the service behind it has failed. */
 export async function judgeHealthCommand(
-  { context, print }: RowRunner,
+  { context, print }: ActionRunner,
   execution: StepExecution,
   outcome: ToolOutcome,
   attempt: Attempt,

@@ -25,7 +25,7 @@ const NO_TEMPLATES: ReadonlySet<string> = new Set([
   'prefix',
 ]);
 const REGEXES: ReadonlySet<string> = new Set(['regex', 'matches', 'not_matches', 'pattern', 'version_match']);
-const ARGV: ReadonlySet<string> = new Set(['run', 'pipe', 'stop', 'version_run']);
+const ARGV: ReadonlySet<string> = new Set(['samples', 'run', 'pipe', 'stop', 'version_run']);
 
 interface Text {
   text: string;

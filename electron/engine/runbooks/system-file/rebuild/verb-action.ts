@@ -133,6 +133,8 @@ function listSamples(verb: EngineVerb, { model, placer, host }: RebuildSite): st
     case 'load-database-images':
     case 'load-images':
       return model.site === 'cluster' ? [['skopeo', '--version']] : [];
+    case 'install':
+      return model.site === 'cluster' ? [['sh'], ['xargs']] : [];
     case 'start-database':
       return listDatabaseServers(resolver, host.name).map(clientOf);
     case 'start':
