@@ -14,8 +14,8 @@ export interface EngineAction extends Pick<StepAction, 'title' | 'by_hand'> {
   samples?: readonly string[][];
 }
 
-/** These also run in a rehearsal that only restores the data, which has no cluster. */
-const WITHOUT_CLUSTER: readonly EngineCall['do'][] = ['check-target', 'compare', 'client-checks', 'start-database'];
+/** A runbook that uses the cluster has one of these, so they name its client for the checks. */
+const FIRST_IN_CLUSTER: readonly EngineCall['do'][] = ['install', 'mount-claim', 'find-velero-backup'];
 
 /**
  * @param host A host or a cluster.
@@ -38,7 +38,7 @@ export function engineAction(placer: StepPlacer, host: ResolvedTarget, action: E
   const { requested, ...kube } = kubeTargetOf(host);
   // Commands only name the pinned context, but the step depends on the parameter that selects it.
   work.reads.push(requested);
-  if (!WITHOUT_CLUSTER.includes(call.do)) work.samples.push(placer.at(host, ['kubectl', 'version']));
+  if (FIRST_IN_CLUSTER.includes(call.do)) work.samples.push(placer.at(host, ['kubectl', 'version']));
   return { ...texts, capture, work: { ...work, kube } };
 }
 
