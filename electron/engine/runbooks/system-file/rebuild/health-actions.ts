@@ -34,7 +34,10 @@ function actionsOfCheck(site: RebuildSite, check: HealthCheck): StepAction[] {
 }
 
 /** The request goes to the new site, whatever DNS says. */
-function requestAction({ placer, host }: RebuildSite, check: Extract<HealthCheck, { http: string }>): StepAction {
+function requestAction(
+  { placer, host, model }: RebuildSite,
+  check: Extract<HealthCheck, { http: string }>,
+): StepAction {
   const { http: url, auth, status = 200, contains = '', within = DEFAULT_HEALTH_CHECK_TIMEOUT } = check;
   const curl = toArgv(wrapForTarget(host, { argv: ['curl', '--version'], env: tokenEnv(auth) }));
   return engineAction(placer, host, {
@@ -43,7 +46,8 @@ function requestAction({ placer, host }: RebuildSite, check: Extract<HealthCheck
     call: { do: 'request-page', page: { url, status, contains, within, auth } },
     reads: ['snapshot_id'],
     captures: { health_endpoint: 'string', health_url: 'string', [HEALTH_CERTIFICATE]: 'string' },
-    samples: [curl],
+    // On this laptop, a script runs curl. The sample then only names the token.
+    samples: [model.site === 'cluster' ? ['sh', ...curl.filter((word) => word.includes('{{secret_file:'))] : curl],
   });
 }
 
