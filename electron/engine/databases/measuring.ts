@@ -31,8 +31,8 @@ interface SharedMeasuring {
   listRestored?(query: Query): Promise<string>;
   /**
    * Runs like the measuring script, but only on a rebuilt site, and searches all rows for addresses. Its arguments are the
-   * database file or a placeholder, a regular expression, and the addresses that it matches. It
-   * prints `[DATABASE, TABLE, COLUMN]` as JSON for each match, `cut` if it has left something out, and last `done`.
+   * database file or a placeholder, a regular expression, and the addresses that it matches. It prints
+   * `[DATABASE, TABLE, COLUMN]` as JSON for each match, `cut` if it has left something out, and last `done`.
    */
   searchScript?: string;
   /** The options without which the engine's dump program leaves out a kind of object. */

@@ -19,7 +19,7 @@ import { isLoopback, isPrivate } from '../base/platform/socket-address.ts';
 import { isLostAddress } from '../../contract/lost-server.ts';
 import { isPausedTunnel } from '../snapshots/inventory/tunnels.ts';
 import { isProvidedBy } from '../snapshots/links/provides.ts';
-import { ownAddresses, parseAddressMap } from './addresses.ts';
+import { ownAddresses, addressesOf } from './addresses.ts';
 import { inspectHost } from './inspect-host.ts';
 import { probeOldHost } from './old-site.ts';
 import type { HostPlatform, PlatformRebuild } from './platform.ts';
@@ -133,7 +133,7 @@ export function onHost(
 }
 
 function listAdmittingHostsOfRun({ snapshot, store, system, hosts, records, values }: RebuildContext): string[] {
-  const addresses = parseAddressMap(readValue(values, 'address_map')) ?? {};
+  const addresses = addressesOf({ values });
   const target = readValue(values, 'target_address');
   const otherSystems = records?.listOtherSystems() ?? [];
   return listAdmittingHosts({ snapshot: snapshot(), store, system, hosts, otherSystems, addresses, target });
@@ -218,7 +218,7 @@ async function sortServedRecords(
   records: readonly DnsRecord[],
   own: readonly DnsRecord[],
 ): Promise<Pick<SiteHandover, 'dns' | 'served_dns'>> {
-  const moved = parseAddressMap(readValue(values, 'address_map')) ?? {};
+  const moved = addressesOf({ values });
   const servers = snapshot().links?.resolver?.servers.flatMap((server) => moved[server] ?? []) ?? [];
   const isServed = async (record: DnsRecord): Promise<boolean> => {
     if (!isNameRecord(record) || record.type === 'CNAME' || !isPrivate(record.new)) return false;

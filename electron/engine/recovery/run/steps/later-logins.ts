@@ -6,7 +6,7 @@ import { SNAPSHOT_KEY } from '../../../../contract/snapshot.ts';
 import type { UpdateLogins } from '../../../restore/staging/staged.ts';
 import { findLaterAccounts } from '../../../databases/mysql/dump/dump-logins.ts';
 import { findLaterLogins } from '../../../databases/postgres/dump/later-logins.ts';
-import { parseAddressMap, replaceAddresses } from '../../../rebuild/addresses.ts';
+import { addressesOf, replaceAddresses } from '../../../rebuild/addresses.ts';
 import { restoredTargetOf, serversOf } from '../../../runbooks/system-file/rebuild/data-of-target.ts';
 import { listNames } from '../../../snapshots/links/describe-need.ts';
 import { SnapshotStore } from '../../../snapshots/store/store.ts';
@@ -49,7 +49,7 @@ export async function prepareLoginUpdate(
     if (roles.length === 0) return '';
     if (age === 'current') {
       print(`The passwords of ${listNames(roles)} are taken from the dump, which is newer than the snapshot.\n`);
-      return replaceAddresses(sql, parseAddressMap(readValue(values, 'address_map')) ?? {});
+      return replaceAddresses(sql, addressesOf({ values }));
     }
     raise(
       `Change the database password of ${listNames(roles)}, also in the settings. The backup has a newer one than the snapshot`,
