@@ -3,10 +3,9 @@ import { DEFAULT_INTERVAL, type Draft, type Item, type Passage } from '../contra
 import { isStep } from '../contract/editor/edits.ts';
 import type { DraftProblem, ImportNote, SuspectedSecret } from '../contract/editor/methods.ts';
 import { plainTextOf } from '../contract/editor/passages.ts';
-import { pluralize } from '../contract/wording.ts';
+import { pluralize, shorten } from '../contract/wording.ts';
 import { createSecretRemover, removeSecrets } from '../engine/runbooks/authoring/draft/draft-secrets.ts';
 import type { ImportedDraft } from '../engine/runbooks/authoring/import/import-document.ts';
-import { shorten } from '../engine/runbooks/authoring/runbook-text.ts';
 
 const SECRET_NOTE = 'A suspected password or key was removed. If it is one, rotate it, because the original has it.';
 const LISTED_PASSAGES = 10;

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { HealthCheck, PageUrl } from './application.ts';
 import { CheckName, Duration, Id, Name } from './scalars.ts';
+import { truncate } from './wording.ts';
 
 export const MAX_HEALTH_CHECKS = 200;
 
@@ -166,5 +167,5 @@ function describeByKind(check: ListedCheck): string {
 export function titleOfCheck(check: ListedCheck): string {
   if (check.name !== undefined) return check.name;
   const text = describeByKind(check).replace(/\s+/gu, ' ').trim();
-  return text.length > MAX_TITLE ? `${text.slice(0, MAX_TITLE).toWellFormed()}…` : text;
+  return truncate(text, MAX_TITLE + 1);
 }

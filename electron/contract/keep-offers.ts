@@ -6,7 +6,7 @@ import { RECOVERY_TIME } from './point-in-time.ts';
 import { REBUILD_PARAMS } from './rebuild.ts';
 import type { RunView } from './run.ts';
 import type { ChangedValue, AdHocCommand } from './run/unplanned.ts';
-import { systemName } from './wording.ts';
+import { systemName, truncate } from './wording.ts';
 
 /** `cautions` has one sentence for each earlier command that the step may depend on but that cannot be saved. */
 export type KeepOffer = { id: string; runbook: string; words: string; cautions: string[] } & (
@@ -33,7 +33,7 @@ const oneLine = (text: string): string => text.replace(/\s+/gu, ' ');
 
 function describeNotKept({ text }: AdHocCommand): string {
   const line = oneLine(text);
-  const shown = line.length > 120 ? `${line.slice(0, 119)}…` : line;
+  const shown = truncate(line, 120);
   return `The earlier command “${shown}” contained a secret and cannot be saved. If the new step depends on it, add it to the runbook manually, or the step will fail next time.`;
 }
 

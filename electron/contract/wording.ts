@@ -163,3 +163,14 @@ export function countOf(count: number, one: string, many: string): string {
 export function joinWithAnd(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
+
+/** Returns at most `most` characters. A longer text ends with an ellipsis, and no character is cut in half. */
+export function truncate(text: string, most: number): string {
+  return text.length <= most ? text : `${text.slice(0, most - 1).replace(/\p{Cs}$/u, '')}…`;
+}
+
+/** Collapses the text to one line, and truncates it after a word. */
+export function shorten(text: string, most: number): string {
+  const line = text.replace(/\s+/gu, ' ').trim();
+  return line.length <= most ? line : truncate(line, most).replace(/ \S{0,20}…$/u, '…');
+}

@@ -6,7 +6,6 @@ import {
   listClusterParams,
   listLivePlans,
   type MemberPlan,
-  withOwnNamespace,
 } from '../../engine/features/start-incident/cluster-plans.ts';
 import { findGivenStart } from '../../engine/features/start-incident/correct-start.ts';
 import { type SelectedSystem, siteKeyOf } from '../../engine/features/start-incident/select-systems.ts';
@@ -52,8 +51,7 @@ export function findEarlierStart(
       !isRecovered(incident, plan.runbook, states),
   );
   if (found === undefined) return undefined;
-  const plan = withOwnNamespace(folder, found.plan);
-  return { ...found, plan, params: paramsOfNextAttempt(found.incident, plan, states) };
+  return { ...found, params: paramsOfNextAttempt(found.incident, found.plan, states) };
 }
 
 /** Without this, the attempt would restore the latest backups. Options take precedence. */

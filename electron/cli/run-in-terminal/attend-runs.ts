@@ -1,5 +1,4 @@
 /** Drives runs from this terminal: shows their progress, asks one question at a time, and stops them on a signal. */
-import { findMisnamedCopy } from '../../engine/runbooks/format/drafts/misnamed-copies.ts';
 import { dirname } from 'node:path';
 import { isRebuild, stageRequestOf } from '../../contract/step.ts';
 import { systemName } from '../../contract/wording.ts';
@@ -116,8 +115,6 @@ function announce(
   { namesSystems, verbose, isAsked }: AttendOptions & { isAsked: boolean },
 ): void {
   const warnings = [...runState.chosenCopies.values()].flatMap(({ newer_match }) => newer_match ?? []);
-  const misnamed = findMisnamedCopy(runState.plan.snapshot.root.runbook);
-  if (misnamed !== null) warnings.push(`Warning: ${misnamed.message} ${misnamed.fix}`);
   if (namesSystems === true) {
     for (const line of [`run ${id}`, ...warnings]) questions.say(`${systemName(runState.created.system)}: ${line}`);
     return;

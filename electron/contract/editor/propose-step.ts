@@ -3,6 +3,7 @@ import type { Passage, StepForm, StepItem } from './draft.ts';
 import { seemsIrreversible } from './irreversible.ts';
 import { cellsOf, inlineCommandsOf, isCode, plainTextOf, withoutListMarker } from './passages.ts';
 import { findStatedTime, withDigits } from './stated-time.ts';
+import { shorten } from '../wording.ts';
 
 const LONGEST_TITLE = 190;
 const ACTION_COLUMN = /action|task|activit|procedure|instruction|description|what|step/iu;
@@ -36,7 +37,7 @@ export const EMPTY_FORM: StepForm = {
 export function titleFrom(text: string): string {
   const [first = ''] = text.trim().split(/(?<=\p{L}{3})[.!]\s|\n\n/u);
   const line = first.replace(/\s+/gu, ' ').replace(/^\d+[.)] /u, '');
-  const short = line.length <= LONGEST_TITLE ? line : `${line.slice(0, LONGEST_TITLE).replace(/ \S*$/u, '')}…`;
+  const short = shorten(line, LONGEST_TITLE);
   return short.replace(/[\s:.]+$/u, '').toWellFormed();
 }
 

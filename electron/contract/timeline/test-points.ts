@@ -1,6 +1,6 @@
 /** Selects the backups to test before a recovery, and describes the failures. */
 import { SAME_JOB_MS } from '../suspicion.ts';
-import { formatUtcDateTime, systemName } from '../wording.ts';
+import { formatUtcDateTime, systemName, truncate } from '../wording.ts';
 import { pickBackups } from './pick-backups.ts';
 import type { RestorePointToTest, RestoreTimeline } from './schemas.ts';
 
@@ -53,7 +53,7 @@ export function describeFailedTests(
   return failures
     .sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at))
     .map(({ subject, made_at, location = 'its usual location', note }) => {
-      const why = note.length > NOTE_CHARACTERS ? `${note.slice(0, NOTE_CHARACTERS)}…` : note;
+      const why = truncate(note, NOTE_CHARACTERS);
       return `${subject} from ${formatUtcDateTime(made_at)} failed its restore test at ${location}. ${why}`.trim();
     });
 }

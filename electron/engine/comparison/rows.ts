@@ -1,6 +1,7 @@
 /** Builds the rows of a comparison within its limits. No side effects. */
 import { hash } from 'node:crypto';
 import { COMPARISON_LIMITS, type ComparisonRow, type Difference } from '../../contract/production-comparison.ts';
+import { truncate } from '../../contract/wording.ts';
 
 export type Cells = Pick<ComparisonRow, 'part' | 'item' | 'production' | 'found'>;
 
@@ -11,9 +12,7 @@ interface FoundDifference extends Omit<Difference, 'id' | 'accepted'> {
 
 function shorten(measured: string): string {
   // A log or a page title can contain NUL, which marks our own colours in the terminal.
-  const text = measured.replaceAll('\0', '\uFFFD');
-  if (text.length <= COMPARISON_LIMITS.text) return text;
-  return `${text.slice(0, COMPARISON_LIMITS.text - 1).toWellFormed()}…`;
+  return truncate(measured.replaceAll('\0', '\uFFFD'), COMPARISON_LIMITS.text);
 }
 
 function shortenCells({ part, item, production, found }: Cells): Cells {

@@ -1,26 +1,9 @@
 /** Finds the IP address that a client has, because a server's firewall may only admit certain ones. */
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { isIP } from 'node:net';
 import { isLoopback } from '../base/platform/socket-address.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
 
-const DISCARD_PORT = 9;
 const LAST_HOST_NUMBER = 254;
-
-/** Returns this laptop's address on the route to a server. Connecting a UDP socket sends nothing. */
-export async function findOwnAddress(server: string): Promise<string | undefined> {
-  const socket = createSocket(isIP(server) === 6 ? 'udp6' : 'udp4');
-  try {
-    socket.connect(DISCARD_PORT, server);
-    await once(socket, 'connect');
-    return socket.address().address;
-  } catch {
-    return undefined;
-  } finally {
-    socket.close();
-  }
-}
 
 /**
  * Returns the address of a sandbox's client: the one that this laptop had for production, or else one beside the hosts.

@@ -1,6 +1,6 @@
 /** Compares a checkpoint, given as words or as a signed note, with the audit log entries on disk. */
 import { wordlist } from '@scure/bip39/wordlists/english.js';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { AuditLogMatch } from '../../../contract/audit-log.ts';
@@ -9,6 +9,7 @@ import { copyDatabase, readRows } from './database-copy.ts';
 import { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText, type PublicKey, type SignedText } from './signed-text.ts';
 import { MerkleTree } from './tree.ts';
+import { readWitnesses } from './verify-audit-log.ts';
 
 const WORDS = 12;
 /** The first four letters identify each word in the list uniquely. */
@@ -45,7 +46,7 @@ export async function matchAuditLog(
     paper.signed === null
       ? []
       : judgeSigners(paper.signed, device, [
-          ...witnessesOf(dataDir),
+          ...readWitnesses(dataDir),
           ...witnesses.flatMap((vkey) => readPublicKey(vkey) ?? []),
         ]);
   const base = {
@@ -211,13 +212,6 @@ function judgeSigners(
       time: time === null || Number.isNaN(time.getTime()) ? null : time.toISOString(),
     };
   });
-}
-
-/** Reads the keys of witnesses and other laptops from `trust/*.vkey`. */
-function witnessesOf(dataDir: string): PublicKey[] {
-  const folder = join(dataDir, 'trust');
-  const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.vkey')) : [];
-  return names.flatMap((name) => readPublicKey(readText(join(folder, name))) ?? []);
 }
 
 function readText(path: string): string {

@@ -162,7 +162,7 @@ function withEmpty(roots: Map<number, string>): Map<number, string> {
   return roots.set(0, createHash('sha256').digest('hex'));
 }
 
-function readWitnesses(dataDir: string): PublicKey[] {
+export function readWitnesses(dataDir: string): PublicKey[] {
   const folder = join(dataDir, 'trust');
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.vkey')) : [];
   return names.flatMap((name) => readPublicKey(readFileSync(join(folder, name), 'utf8')) ?? []);

@@ -1,7 +1,7 @@
 /** Extracts a value from a tool's output for use in conditions, templates and later steps. */
 import type { Capture } from '../../../contract/step.ts';
 import { parseTypedTime } from '../../../contract/typed-time.ts';
-import { iso } from '../../../contract/wording.ts';
+import { iso, truncate } from '../../../contract/wording.ts';
 import type { CapturedText } from '../tool/tool.ts';
 import { removeLastNewline } from './judge-text.ts';
 import { resolveJsonPointer } from './json-pointer.ts';
@@ -29,7 +29,7 @@ export async function captureValue(output: CapturedText, spec: Capture): Promise
 /** Parses a string as the given capture type. Also used for query results. */
 export function parseCapturedValue(text: string, type: CaptureType): CaptureResult {
   const value = valueOf(text, type);
-  if (value === null) return { problem: `${JSON.stringify(shorten(text))} is not ${NOUNS[type]}.` };
+  if (value === null) return { problem: `${JSON.stringify(truncate(text, 100))} is not ${NOUNS[type]}.` };
   return { value, text: String(value) };
 }
 
@@ -49,7 +49,8 @@ async function sourceOf(text: string, spec: Capture): Promise<string | { problem
 
 function fromJson(text: string, pointer: string): string | { problem: string } {
   const document = parseJson(text);
-  if (document === undefined) return { problem: `The output is not valid JSON: ${JSON.stringify(shorten(text))}.` };
+  if (document === undefined)
+    return { problem: `The output is not valid JSON: ${JSON.stringify(truncate(text, 100))}.` };
   const pointed = resolveJsonPointer(document, pointer);
   if (!pointed.found) return { problem: `${pointer} was not found in the JSON output.` };
   if (isNestedTooDeeply(pointed.value)) return { problem: `The JSON output is ${NESTED_TOO_DEEPLY}.` };
@@ -103,8 +104,4 @@ const INSTANT = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:[\d.]+ ?(?:Z|UTC|[+-][\d:]+)$/iu;
 function instantOf(text: string): string | null {
   const read = INSTANT.test(text) ? parseTypedTime(text, null) : null;
   return read !== null && 'at' in read ? iso(read.at) : null;
-}
-
-function shorten(text: string): string {
-  return text.length > 100 ? `${text.slice(0, 100)}…` : text;
 }

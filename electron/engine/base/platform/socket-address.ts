@@ -1,4 +1,7 @@
 /** Parses the socket addresses in /proc/net. */
+import { once } from 'node:events';
+import { createSocket } from 'node:dgram';
+import { isIP } from 'node:net';
 
 export interface SocketAddress {
   address: string;
@@ -26,4 +29,20 @@ function addressOf(hex: string): string {
 export function parseSocketAddress(text: string): SocketAddress | null {
   const [, hex, port = ''] = /^([\dA-F]{8}|[\dA-F]{32}):([\dA-F]{4})$/u.exec(text) ?? [];
   return hex === undefined ? null : { address: addressOf(hex), port: Number.parseInt(port, 16) };
+}
+
+const DISCARD_PORT = 9;
+
+/** Returns this laptop's address on the route to a server. Connecting a UDP socket sends nothing. */
+export async function findOwnAddress(server: string): Promise<string | undefined> {
+  const socket = createSocket(isIP(server) === 6 ? 'udp6' : 'udp4');
+  try {
+    socket.connect(DISCARD_PORT, server);
+    await once(socket, 'connect');
+    return socket.address().address;
+  } catch {
+    return undefined;
+  } finally {
+    socket.close();
+  }
 }

@@ -1,5 +1,5 @@
 /** Derives a runbook's readiness state from its check results and their age. No side effects. */
-import { listDraftFaults } from '../../runbooks/format/drafts/draft-faults.ts';
+import { listUnsafeRehearsals } from '../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import type { CheckBlock, ProbeOf } from '../../../contract/check.ts';
 import type { CheckResult, ProbeResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -200,7 +200,7 @@ function ageOf(
 /** Returns warnings, which do not affect the readiness state. */
 function warningsOf({ runbook, checks }: CheckPlan, now: number): string[] {
   const { front } = runbook;
-  const warnings = listDraftFaults(runbook).map(({ message, fix }) => `${message} ${fix}`);
+  const warnings = listUnsafeRehearsals(runbook).map(({ message, fix }) => `${message} ${fix}`);
   const reviewed = new Date(`${front.reviewed}T00:00:00Z`);
   if (front.review_every !== undefined && addPeriod(reviewed, front.review_every).getTime() < now) {
     warnings.push(

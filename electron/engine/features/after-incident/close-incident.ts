@@ -13,7 +13,7 @@ import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
 import { requireOpenIncident } from '../../recovery/incident/incidents.ts';
 import { ON_SERVER } from '../../recovery/run/ad-hoc/command-targets.ts';
 import { withStepsAt } from '../../runbooks/authoring/extend-text.ts';
-import { escapeMarkdown, formatBlock, shorten } from '../../runbooks/authoring/runbook-text.ts';
+import { escapeMarkdown, formatBlock } from '../../runbooks/authoring/runbook-text.ts';
 import { THIS_LAPTOP } from '../../runbooks/system-file/resolved-targets.ts';
 import { RunbookFileEditor } from '../../data-folder/open/edit-own-files.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
@@ -22,6 +22,7 @@ import { databaseOf } from '../../databases/registry.ts';
 import { prepareDataTime } from './date-restored-data.ts';
 import { setParameterDefault } from '../editing/edit-system.ts';
 import { escapeTemplate } from '../../base/shell/template.ts';
+import { shorten } from '../../../contract/wording.ts';
 
 export interface IncidentClosing {
   id: string;

@@ -23,7 +23,7 @@ import { asFields, asText, readSurroundings, readYamlValue } from '../../runbook
 import { formatNewFront, withFacts } from '../../runbooks/authoring/draft/write-front.ts';
 import { type WrittenRunbook, writeRunbook } from '../../runbooks/authoring/draft/write-runbook.ts';
 import { withEntries, withMap } from '../../runbooks/authoring/extend-text.ts';
-import { type Author, formatYaml, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, formatYaml, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { findSystem, SYSTEM_FILE } from '../../runbooks/system-file/read-system.ts';
@@ -31,6 +31,7 @@ import type { System } from '../../runbooks/system-file/system.ts';
 import { readSavedFile } from './saved-file.ts';
 import { listTestedBackups } from './tested-backups.ts';
 import { findFreeName } from '../../base/platform/free-name.ts';
+import { shorten } from '../../../contract/wording.ts';
 
 export interface SavingSetting {
   author: Author;

@@ -14,7 +14,7 @@ import { iso } from '../../../contract/wording.ts';
 import { listServedZones } from '../../comparison/host/served-zones.ts';
 import type { MeasuredSite } from '../../comparison/sites/measured.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { findOwnAddress } from '../../health/client-address.ts';
+import { findOwnAddress } from '../../base/platform/socket-address.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';
 import { runCheck } from '../../health/run-check.ts';
 import { listOpenPorts } from '../../health/uncovered.ts';

@@ -8,7 +8,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import type { OwnSystemFile } from '../../data-folder/open/own-system-files.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import type { CheckedSite } from '../../health/checked-site.ts';
-import { findOwnAddress } from '../../health/client-address.ts';
+import { findOwnAddress } from '../../base/platform/socket-address.ts';
 import { digestOfCheck } from '../../health/check-digest.ts';
 import { runCheck } from '../../health/run-check.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';

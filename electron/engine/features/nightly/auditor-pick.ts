@@ -20,6 +20,7 @@ import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { withRunbookSecrets } from '../../data-folder/open/run-readiness-checks.ts';
 import { InconclusiveError } from '../../backups/core/outcome.ts';
 import { QueryFailed } from '../../backups/core/restored.ts';
+import { truncate } from '../../../contract/wording.ts';
 
 const ROWS = 3;
 const MAX_WORDS_LENGTH = 200;
@@ -135,7 +136,7 @@ async function pickRows(words: string, query: RestoredQuery, tables: readonly Co
     if (row === null) continue;
     const title = `${table.name}, item ${number} of ${table.rows}`;
     const line = row.replaceAll('\t', ' | ').replace(/[\p{Cc}\p{Cf}]/gu, ' ');
-    picked.set(title, { title, text: line.length > MAX_ROW_LENGTH ? `${line.slice(0, MAX_ROW_LENGTH)}…` : line });
+    picked.set(title, { title, text: truncate(line, MAX_ROW_LENGTH) });
   }
   return [...picked.values()];
 }

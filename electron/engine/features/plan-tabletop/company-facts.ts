@@ -11,7 +11,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { withParts } from '../../audit-log/action-items/runbook-parts.ts';
 import type { Facts, GivenFacts } from '../../../contract/scenario/facts.ts';
 import type { CompanyView } from '../../../contract/scenario/scenario.ts';
-import { joinWithAnd, formatDuration, systemName } from '../../../contract/wording.ts';
+import { joinWithAnd, formatDuration, systemName, truncate } from '../../../contract/wording.ts';
 import { accountName } from '../../base/platform/account-name.ts';
 import { isRestoredLevel } from '../../backups/core/levels.ts';
 import { createContactBooks } from '../../recovery/comms/contact-cards.ts';
@@ -214,7 +214,7 @@ function describeOpenItems(folder: DataFolderReader, examples: ReadonlySet<strin
     .improvementPlan()
     .findings.filter((item) => !item.closed && !isKnownGap(item) && !examples.has(item.runbook));
   const named = open.map(({ title, owner }) => {
-    const short = title.length > 200 ? `${title.slice(0, 199)}…` : title.replace(/\.$/u, '');
+    const short = truncate(title.replace(/\.$/u, ''), 200);
     return `“${short}”${owner === null ? '' : ` (${owner})`}`;
   });
   return joinFirst(named, MAX_NAMED.items);

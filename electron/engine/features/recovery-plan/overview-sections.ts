@@ -6,7 +6,14 @@ import { roundedDuration } from '../../../contract/incident-times.ts';
 import type { PlanGap } from '../../../contract/recovery-plan.ts';
 import { formatRecoveryTime, isWithinRto, describeLinkCondition } from '../../../contract/recovery-time.ts';
 import type { SourceKind } from '../../../contract/system.ts';
-import { capitalize, formatDuration, joinWithAnd, SPELLED_OUT, formatBytes } from '../../../contract/wording.ts';
+import {
+  capitalize,
+  formatDuration,
+  joinWithAnd,
+  SPELLED_OUT,
+  formatBytes,
+  truncate,
+} from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
 import type { PlannedPerson } from './plan-contacts.ts';
 import type { PlanFacts } from './plan-facts.ts';
@@ -204,17 +211,12 @@ export function renderOverview(facts: PlanFacts, gaps: readonly PlanGap[]): Elem
 /** More characters do not fit in a box. */
 const MAX_NAME = 22;
 
-function shorten(name: string): string {
-  const characters = Array.from(name);
-  return characters.length > MAX_NAME ? `${characters.slice(0, MAX_NAME - 1).join('')}…` : name;
-}
-
 function renderItem({ x, y, name, state, kind, summary }: MapLayout['items'][number]): Element {
   const isSystem = kind === 'system' || kind === 'server';
   return s('g', { transform: `translate(${x} ${y})`, className: state }, [
     s('rect', { ...ITEM_SIZE, rx: 4 }),
-    s('text.name', { x: 8, y: 20 }, shorten(name)),
-    s('text', { x: 8, y: 38 }, isSystem ? shorten(summary) : MAP_STATE_LABELS[state]),
+    s('text.name', { x: 8, y: 20 }, truncate(name, MAX_NAME)),
+    s('text', { x: 8, y: 38 }, isSystem ? truncate(summary, MAX_NAME) : MAP_STATE_LABELS[state]),
   ]);
 }
 

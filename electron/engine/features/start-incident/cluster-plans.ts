@@ -58,35 +58,6 @@ export function namespaceOfRun(runbook: Runbook, params: Readonly<Values>): stri
   return cluster === null ? undefined : (params[cluster.names.namespace] ?? cluster.ownNamespace);
 }
 
-/** Earlier releases gave one system's whole target to the others of its site. Returns that system for such a plan. */
-function findNamespaceOwner(folder: DataFolder, plan: PlanRecord): string | undefined {
-  const namespace = parseClusterAddress(plan.target ?? '')?.namespace ?? '';
-  const isAtHome = (one: PlanRecord): boolean => clusterOfPlan(folder, one)?.ownNamespace === namespace;
-  if (namespace === '' || plan.namespace !== undefined || isAtHome(plan)) return undefined;
-  const sharing = listLivePlans(readIncidents(folder.journal)).filter(
-    (one) => one.plan.target === plan.target && one.plan.site === plan.site,
-  );
-  const owner = sharing.find((one) => isAtHome(one.plan)) ?? sharing[0];
-  return owner?.plan.runbook === plan.runbook ? undefined : owner?.system;
-}
-
-/** Removes another system's namespace from a stored plan. */
-export function withOwnNamespace(folder: DataFolder, plan: PlanRecord): PlanRecord {
-  if (plan.target === null || findNamespaceOwner(folder, plan) === undefined) return plan;
-  const foreign = clusterOfPlan(folder, plan)?.names.namespace;
-  const params = Object.fromEntries(Object.entries(plan.params).filter(([name]) => name !== foreign));
-  return { ...plan, target: withoutNamespace(plan.target), params };
-}
-
-/** @throws EngineError `refused` */
-export function refuseForeignNamespace(folder: DataFolder, system: string, plan: PlanRecord): void {
-  const owner = findNamespaceOwner(folder, plan);
-  if (owner === undefined) return;
-  throw new EngineError('refused', `The planned target ${plan.target} is the namespace of ${systemName(owner)}.`, {
-    hint: `Start ${systemName(system)} again. It then uses its own namespace.`,
-  });
-}
-
 /** @throws EngineError `usage` if one address would merge the namespaces of several systems */
 export function refuseSharedNamespace(own: SelectedSystem, selected: readonly SelectedSystem[]): void {
   const { target } = own;
@@ -111,7 +82,7 @@ export function inheritClusterParams(folder: DataFolder, { system, runbook, site
   // The system's own plans come last, so that their values win.
   for (const one of plans.toSorted((a, b) => Number(a.system === system) - Number(b.system === system))) {
     const names = clusterOfPlan(folder, one.plan)?.names;
-    const params = paramsOfNextAttempt(one.incident, withOwnNamespace(folder, one.plan), states);
+    const params = paramsOfNextAttempt(one.incident, one.plan, states);
     if (names === undefined || params[names.context] !== context) continue;
     const inherit = (name: string, value = ''): void => {
       if (value !== '') inherited[name] = value;

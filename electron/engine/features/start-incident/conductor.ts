@@ -34,7 +34,6 @@ import { describeOperator, Operator } from '../../../contract/run/operator.ts';
 import { authenticateOperator, type StartRequest } from '../../recovery/run/manager/start.ts';
 import { decideCommand } from '../../recovery/run/rules/decide-command.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
-import { refuseForeignNamespace, withOwnNamespace } from './cluster-plans.ts';
 import { prepareHandover } from './hand-over-incident.ts';
 import { recordStart, type StartOptions } from './record-start.ts';
 import { SharedWork } from './shared-work.ts';
@@ -171,8 +170,7 @@ export class IncidentConductor {
       });
     await this.#starting.get(`${incident.id}/${runbook}`);
     const states = runs.incidentStates();
-    const stored = incident.plans.get(runbook);
-    const plan = stored && withOwnNamespace(this.#folder, stored);
+    const plan = incident.plans.get(runbook);
     if (plan === undefined || isRecovered(incident, runbook, states))
       throw new EngineError('refused', `${runbook} is not waiting to start in incident ${incident.id}.`, {
         hint: 'Start a recovery for its system instead.',
@@ -308,7 +306,6 @@ export class IncidentConductor {
       isAttended: pace === 'step',
     };
     try {
-      refuseForeignNamespace(this.#folder, system, plan);
       const placement = await this.#rehearsals.place(incident, system);
       if (this.#isClosed && placement !== undefined) return null;
       const placed = { ...request, placement, dead: deadOf?.(system) };

@@ -11,7 +11,7 @@ import {
   snapToRestorePoint,
 } from '../../../contract/restore-timeline.ts';
 import type { Suspicion } from '../../../contract/suspicion.ts';
-import { formatUtcDateTime, iso, systemName } from '../../../contract/wording.ts';
+import { formatUtcDateTime, iso, systemName, truncate } from '../../../contract/wording.ts';
 import type { RestorePointListings } from '../../recovery/point-selection/offer-restore-points.ts';
 import { parseIncidentTime } from '../../recovery/incident/incident-times.ts';
 import { type IncidentRecord, isPointOutdated, readIncidents } from '../../recovery/incident/read-incidents.ts';
@@ -238,7 +238,7 @@ function refuseWithoutCleanPoint(): never {
 }
 
 function describeSign({ system, backup, first_sign_at, text }: Suspicion): string {
-  const found = text.length > SIGN_CHARACTERS ? `${text.slice(0, SIGN_CHARACTERS)}…` : text;
+  const found = truncate(text, SIGN_CHARACTERS);
   return `Backup “${backup}” of ${systemName(system)} from ${formatUtcDateTime(first_sign_at)}: ${found}`;
 }
 

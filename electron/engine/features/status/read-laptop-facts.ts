@@ -46,7 +46,7 @@ import { listKeyFindings } from './key-findings.ts';
 import { isCluster } from '../../../contract/cluster-address.ts';
 import { describeStopped } from '../../../contract/snapshot-changes.ts';
 import { actionFor, createFinding } from '../../findings/create-finding.ts';
-import { listDraftFaults } from '../../runbooks/format/drafts/draft-faults.ts';
+import { listUnsafeRehearsals } from '../../runbooks/format/drafts/unsafe-rehearsals.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import type { KnownWays } from './recovery-needs.ts';
 import { findSinglePoints, type HostNames } from './single-points.ts';
@@ -234,10 +234,10 @@ function listDirectoryNotes({ system, store }: StoredSystem): Finding[] {
 }
 
 function listDraftFindings({ system, runbooks }: StoredSystem): Finding[] {
-  return runbooks.flatMap(listDraftFaults).map(({ message, fix, isCertain }) =>
+  return runbooks.flatMap(listUnsafeRehearsals).map(({ message, fix }) =>
     createFinding(system, {
       code: 'draft-fault',
-      level: isCertain ? 'at-risk' : 'note',
+      level: 'at-risk',
       text: `${message} ${fix}`,
       action: actionFor(system, 'open', 'Correct the runbooks of'),
       can_accept: true,

@@ -8,13 +8,14 @@ import { stageRequestOf } from '../../../contract/step.ts';
 import type { OwnSystem } from '../../../contract/system-answers.ts';
 import type { SystemFile } from '../../../contract/system.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { type Author, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { isExample, ownRunbookId } from '../../runbooks/format/examples.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { RUNBOOK_SUFFIX } from '../../runbooks/format/library.ts';
 import { findSystem, FORMER_FILE, SYSTEM_FILE } from '../../runbooks/system-file/read-system.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { SystemPlan } from './system-plan.ts';
+import { shorten } from '../../../contract/wording.ts';
 
 export interface SystemFiles {
   system: string;

@@ -3,9 +3,10 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { findSecrets } from '../../base/secrets/find-secrets.ts';
 import type { KnownBackup } from '../../runbooks/authoring/known-backup.ts';
-import { type Author, formatBlock, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
+import { type Author, formatBlock, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { type PlannedStep, SystemPlan } from './system-plan.ts';
 import { escapeTemplate } from '../../base/shell/template.ts';
+import { shorten } from '../../../contract/wording.ts';
 
 const tidy = (answer: string): string => shorten(answer.replace(/[\p{Cc}\p{Cf}]/gu, ' '), 1000) || '…';
 const byHand = (sentence: string) => ({ kind: 'manual', confirm: escapeTemplate(sentence) }) as const;

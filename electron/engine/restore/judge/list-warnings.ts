@@ -7,6 +7,7 @@ import { judgeMainFiles } from './judge-main-files.ts';
 import { judgeNode } from './judge-node.ts';
 import { describePart, judgeParts, meaningOf, type JudgedParts } from './judge-parts.ts';
 import { type BackupWarning, NOT_LOADED_SUBJECT, warnOfData, warnOfTest } from '../../../contract/backup-facts.ts';
+import { truncate } from '../../../contract/wording.ts';
 
 /** They share one entry of the audit log with the other evidence. */
 const MAX_BYTES = 3_500;
@@ -18,9 +19,7 @@ const DATE = /\d[\d_:T-]{6,}\d/gu;
 /** @param more The warnings that belong to no single part. */
 export function listWarnings(tree: BackupNode, more: readonly BackupWarning[] = []): BackupWarning[] {
   const all = new Map([...warningsOf(tree), ...more].map((one) => [one.text, one]));
-  const kept = [...all.values()].map((one) =>
-    one.text.length > MAX_LENGTH ? { ...one, text: `${one.text.slice(0, MAX_LENGTH).toWellFormed()}…` } : one,
-  );
+  const kept = [...all.values()].map((one) => ({ ...one, text: truncate(one.text, MAX_LENGTH) }));
   while (Buffer.byteLength(JSON.stringify(kept)) > MAX_BYTES) kept.pop();
   const rest = all.size - kept.length;
   return rest === 0 ? kept : [...kept, warnOfData(`Further warnings: ${rest}. Test the backup to see them.`)];

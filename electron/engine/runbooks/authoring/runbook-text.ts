@@ -6,6 +6,7 @@ import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { escapeTemplate } from '../../base/shell/template.ts';
+import { shorten } from '../../../contract/wording.ts';
 
 export { escapeMarkdown, formatFence };
 
@@ -46,12 +47,6 @@ export function withAuthor(text: string, { owner, now }: Author): string {
   return text
     .replace(/^owner: .*/mu, () => `owner: ${JSON.stringify(owner)}`)
     .replace(/^reviewed: .*/mu, `reviewed: ${now.toISOString().slice(0, 10)}`);
-}
-
-/** Collapses the text to one line and truncates it at a word boundary. */
-export function shorten(text: string, most: number): string {
-  const line = text.replace(/\s+/gu, ' ').trim();
-  return line.length <= most ? line : `${line.slice(0, most).replace(/ \S*$/u, '')}…`;
 }
 
 /** Prepares a name for a step title, which is one line and a template. Markdown is escaped when a heading is written. */

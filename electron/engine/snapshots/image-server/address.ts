@@ -1,5 +1,4 @@
 /** The one address of this laptop on which an image server listens. */
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, isIP, type Server } from 'node:net';
 import { EngineError } from '../../../contract/errors.ts';
@@ -26,21 +25,6 @@ export function parseAddress(text: string, defaultPort: number): ListenAddress {
   throw new EngineError('usage', `The images cannot be served on ${JSON.stringify(text)}.`, {
     hint: 'Use one IP address of this laptop, as IP[:PORT] or [IPV6][:PORT].',
   });
-}
-
-/** Returns this laptop's address on the route to a host, or null. Connecting a UDP socket sends nothing. */
-export async function findAddressFacing(ip: string): Promise<string | null> {
-  if (isIP(ip) === 0) return null;
-  const socket = createSocket(isIP(ip) === 6 ? 'udp6' : 'udp4');
-  try {
-    socket.connect(PORTS.live, ip);
-    await once(socket, 'connect');
-    return socket.address().address;
-  } catch {
-    return null;
-  } finally {
-    socket.close();
-  }
 }
 
 /** @throws EngineError `refused` */

@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { formatBlock, formatYaml } from '../../../../electron/engine/runbooks/authoring/runbook-text.ts';
-import { listDraftFaults } from '../../../../electron/engine/runbooks/format/drafts/draft-faults.ts';
+import { listUnsafeRehearsals } from '../../../../electron/engine/runbooks/format/drafts/unsafe-rehearsals.ts';
 import { isExampleValue } from '../../../../electron/engine/runbooks/format/drafts/example-values.ts';
 import { isReadOnly } from '../../../../electron/engine/runbooks/format/drafts/read-only-commands.ts';
 import { runbookForMode } from '../../../../electron/engine/recovery/prepare/for-mode.ts';
@@ -46,7 +46,7 @@ function draft(fields: object, front: object = {}): Runbook {
 }
 
 const faultsOf = (runbook: Runbook): string =>
-  listDraftFaults(runbook)
+  listUnsafeRehearsals(runbook)
     .map(({ message }) => message)
     .join(' ');
 const bash = (script: string): string[] => ['bash', '-c', script];

@@ -7,7 +7,6 @@ import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { failed, passed } from '../../../rebuild/findings.ts';
 import type { CheckRequest } from '../../../rebuild/platform.ts';
 import {
-  findAddressFacing,
   formatAddress,
   type ListenAddress,
   parseAddress,
@@ -23,6 +22,8 @@ import { recordsAt } from './objects.ts';
 import { checkRegistry, shortId } from './registry.ts';
 import type { RebuildContext } from '../../../rebuild/context.ts';
 import { findValue, readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { findOwnAddress } from '../../../base/platform/socket-address.ts';
+import { isIP } from 'node:net';
 
 /** Returns null if the run uses a registry, and an empty string if the address is to be detected. */
 export function requestedAddress({ values, isLive }: Pick<RebuildContext, 'values' | 'isLive'>): string | null {
@@ -53,8 +54,8 @@ export async function findListenAddress(
 ): Promise<ListenAddress> {
   if (requested !== '') return parseAddress(requested, PORTS[kind]);
   for (const address of await listClusterAddresses(cluster)) {
-    const host = await findAddressFacing(address);
-    if (host !== null) return { host, port: PORTS[kind] };
+    const host = isIP(address) === 0 ? undefined : await findOwnAddress(address);
+    if (host !== undefined) return { host, port: PORTS[kind] };
   }
   throw new EngineError('not-found', "No route from this laptop to the cluster's nodes was found.", {
     hint: `Check the context, and connect to their network. To set this laptop's address, use ${kind === 'live' ? '--serve-address IP' : `--sandbox-registry ${LAPTOP}@IP`}.`,

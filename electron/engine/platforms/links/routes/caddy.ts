@@ -14,6 +14,7 @@ import {
   type Route,
   type Routing,
   type Upstream,
+  DirectiveTree,
 } from './route.ts';
 
 const TOKEN = /#.*|"((?:[^"\\]|\\[^]){0,8000})"|`([^`]{0,8000})`|\n|\S+/gu;
@@ -28,23 +29,13 @@ const ROOT_CERTIFICATES = ['/data', '/var/lib/caddy/.local/share', '/root/.local
 const PRIVATE_NAME = /(?:^|\.)(?:localhost|local|internal|home\.arpa)$/u;
 
 function parse({ path: file, text }: ProxyFile): Directive[] {
-  const top: Directive[] = [];
-  const open: Directive[][] = [];
-  let words: string[] = [];
+  const tree = new DirectiveTree();
   for (const [token, double, raw] of `${text}\n`.matchAll(TOKEN)) {
-    if (token.startsWith('#') || (token === '\n' && words.at(-1)?.endsWith(',') === true)) continue;
-    if (!['\n', '{', '}'].includes(token)) {
-      words.push(double ?? raw ?? token);
-      continue;
-    }
-    const [name = '', ...args] = words;
-    const directive: Directive = { name, args, block: [], file };
-    words = [];
-    if (name !== '' || token === '{') (open.at(-1) ?? top).push(directive);
-    if (token === '{') open.push(directive.block);
-    if (token === '}') open.pop();
+    if (token.startsWith('#') || (token === '\n' && tree.words.at(-1)?.endsWith(',') === true)) continue;
+    if (['\n', '{', '}'].includes(token)) tree.end(token, file);
+    else tree.words.push(double ?? raw ?? token);
   }
-  return top;
+  return tree.top;
 }
 
 /** Replaces imports, snippets and variables. */

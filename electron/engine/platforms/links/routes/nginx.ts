@@ -13,6 +13,7 @@ import {
   type Route,
   type Routing,
   type Upstream,
+  DirectiveTree,
 } from './route.ts';
 
 const MAIN_FILES = [
@@ -25,23 +26,13 @@ const TOKEN = /#.*|"((?:[^"\\]|\\[^]){0,8000})"|'((?:[^'\\]|\\[^]){0,8000})'|[;{
 const PASS = /^(?:proxy|fastcgi|uwsgi|scgi|grpc)_pass$/u;
 
 function parse({ path: file, text }: ProxyFile): Directive[] {
-  const top: Directive[] = [];
-  const open: Directive[][] = [];
-  let words: string[] = [];
+  const tree = new DirectiveTree();
   for (const [token, double, single] of text.matchAll(TOKEN)) {
     if (token.startsWith('#')) continue;
-    if (![';', '{', '}'].includes(token)) {
-      words.push(double ?? single ?? token);
-      continue;
-    }
-    const [name = '', ...args] = words;
-    const directive: Directive = { name, args, block: [], file };
-    words = [];
-    if (token === '}') open.pop();
-    else (open.at(-1) ?? top).push(directive);
-    if (token === '{') open.push(directive.block);
+    if ([';', '{', '}'].includes(token)) tree.end(token, file);
+    else tree.words.push(double ?? single ?? token);
   }
-  return top;
+  return tree.top;
 }
 
 export async function readNginx(reader: ProxyReader): Promise<Routing> {

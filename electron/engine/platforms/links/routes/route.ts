@@ -78,3 +78,19 @@ export async function findFirstFile(reader: ProxyReader, paths: readonly string[
   }
   return undefined;
 }
+
+/** Builds the blocks of a configuration file from its words and the tokens that end a directive. */
+export class DirectiveTree {
+  readonly top: Directive[] = [];
+  words: string[] = [];
+  readonly #open: Directive[][] = [];
+
+  end(token: string, file: string): void {
+    const [name = '', ...args] = this.words;
+    const directive: Directive = { name, args, block: [], file };
+    this.words = [];
+    if (name !== '' || token === '{') (this.#open.at(-1) ?? this.top).push(directive);
+    if (token === '{') this.#open.push(directive.block);
+    if (token === '}') this.#open.pop();
+  }
+}

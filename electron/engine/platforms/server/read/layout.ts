@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import type { NetworkMount } from '../../../../contract/host-jobs.ts';
 import { withoutCredentials } from '../../../base/secrets/without-credentials.ts';
+import { unescapeMountField } from '../../../base/files/mount-table.ts';
 
 export interface Layout {
   /** The mounts that are on no local disk, or show a folder a second time. */
@@ -33,13 +34,10 @@ const WITHOUT_DATA =
 const KERNEL_FOLDERS = ['/dev', '/proc', '/run', '/sys'];
 const ENGINE_FOLDERS = ['/var/lib/containerd', '/var/lib/containers', '/var/lib/docker'];
 
-const unescape = (text: string): string =>
-  text.replace(/\\([0-7]{3})/gu, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));
-
 const contains = (folder: string, path: string): boolean => folder === '/' || `${path}/`.startsWith(`${folder}/`);
 
 function parseMount(line: string): Mount {
-  const fields = line.split(' ').map(unescape);
+  const fields = line.split(' ').map(unescapeMountField);
   const [device = '', root = '', path = ''] = fields.slice(2);
   const [type = '', source = ''] = fields.slice(fields.indexOf('-') + 1);
   return { device, root, path, type, source };
@@ -70,7 +68,7 @@ export function parseLayout(output: string): Layout {
       source: withoutCredentials(source) ?? type,
     })),
     usedBytes: isExact ? used.reduce((sum, line) => sum + Number.parseInt(line, 10), 0) : null,
-    notNeeded: [...valuesOf('swap').map(unescape), ...valuesOf('repository')],
+    notNeeded: [...valuesOf('swap').map(unescapeMountField), ...valuesOf('repository')],
     engineFolders,
     merged: valuesOf('merged'),
     interfaces: valuesOf('interface'),

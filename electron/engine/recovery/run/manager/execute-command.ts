@@ -21,7 +21,7 @@ import { resolveAct } from '../../tabletop/resolve-act.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import type { ApprovalProof, ResolvedCommand, AdHocVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
-import { toSentence } from '../../../../contract/wording.ts';
+import { toSentence, truncate } from '../../../../contract/wording.ts';
 import { firstIncidentStart } from '../../../../contract/start-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import type { CommandDecision } from '../state/command-decision.ts';
@@ -176,18 +176,18 @@ async function resolveCommand(
     case 'tell':
       return {
         ...command,
-        reached: shortened(command.reached),
+        reached: truncate(command.reached, 2000),
         text: storeText(live, command.text),
         unattended,
       };
     case 'not-reached':
-      return { ...command, whom: shortened(command.whom) };
+      return { ...command, whom: truncate(command.whom, 2000) };
     case 'handover':
       return createSignedHandover(live, people, command);
     case 'done':
       return {
         ...command,
-        reason: shortened(command.reason),
+        reason: truncate(command.reason, 2000),
         pasted:
           command.pasted === undefined
             ? undefined
@@ -202,10 +202,10 @@ async function resolveCommand(
     case 'status':
       return resolveStatus(live, command);
     case 'note':
-      return { ...command, text: shortened(command.text) };
+      return { ...command, text: truncate(command.text, 2000) };
     default:
       return 'reason' in command && command.reason !== undefined
-        ? { ...command, reason: shortened(command.reason) }
+        ? { ...command, reason: truncate(command.reason, 2000) }
         : command;
   }
 }
@@ -213,7 +213,7 @@ async function resolveCommand(
 /** A status update also counts as a notification for each audience that includes one of its recipients. */
 function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status' }>): ResolvedCommand {
   const { runbook, folder } = findFrozenRunbook(live.runState, '');
-  const whom = shortened(command.whom).slice(0, 300);
+  const whom = truncate(command.whom, 2000).slice(0, 300);
   const audiences = runbook.audiences.map((audience) => ({
     id: audience.id,
     title: audience.title ?? audience.id,
@@ -224,11 +224,8 @@ function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status
     .view()
     .audiences.filter(({ id }) => named.includes(id))
     .map(({ id }) => ({ audience: id, text: storeText(live, command.text) }));
-  return { ...command, whom, text: shortened(command.text), notifies };
+  return { ...command, whom, text: truncate(command.text, 2000), notifies };
 }
-
-/** Truncates user input to fit in an event. */
-const shortened = (text: string): string => (text.length <= 2000 ? text : `${text.slice(0, 2000)}…`);
 
 /** Unlocks the approver's key with their passphrase and signs the approval statement. */
 async function authenticateApprover(

@@ -24,6 +24,7 @@ import {
   type Attendee,
   type TabletopReport,
 } from './tabletop-report.ts';
+import { shorten } from '../../../../contract/wording.ts';
 
 const CSS = `
 .after-action{overflow-wrap:anywhere} .after-action h1{font-size:20px} .after-action .exercise{margin-bottom:.5rem;padding:.1rem .75rem;letter-spacing:0}
@@ -278,12 +279,6 @@ const MORE_LINE = 1.3;
 /** @param cells For each cell, its text length and the number of characters per line. */
 function rowHeight(...cells: (readonly [number, number])[]): number {
   return Math.max(1, ...cells.map(([length, width]) => Math.ceil(length / width))) + ROW_PADDING;
-}
-
-/** Collapses whitespace and truncates the text to `most` characters. */
-function shorten(text: string, most: number): string {
-  const line = text.replace(/\s+/gu, ' ').trim();
-  return line.length <= most ? line : `${line.slice(0, most - 1).replace(/\s\S{0,20}$|\p{Cs}$/u, '')}…`;
 }
 
 /** Returns the number of rows to show for each list. A non-empty list always shows at least one. */

@@ -2,10 +2,11 @@
 import { DEFAULT_INTERVAL, type Facts } from '../../../../contract/editor/draft.ts';
 import { valuesFilledInto } from '../../../base/shell/template.ts';
 import { withList, withMap, withTopField } from '../extend-text.ts';
-import { type Author, formatYaml, shorten } from '../runbook-text.ts';
+import { type Author, formatYaml } from '../runbook-text.ts';
 import type { RunbookEntries } from './definitions.ts';
 import { exercisesOf, isRehearsalEntry, readFacts } from './read-draft.ts';
 import { asFields, labelOfBlank, type Surroundings } from './surroundings.ts';
+import { shorten } from '../../../../contract/wording.ts';
 
 const rehearsalOf = (title: string, every: string) => ({
   kind: 'rehearsal',

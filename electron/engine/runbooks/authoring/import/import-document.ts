@@ -8,7 +8,7 @@ import { findStatedTime } from '../../../../contract/editor/stated-time.ts';
 import { COUNT_LIMITS } from '../../../../contract/limits.ts';
 import { nullIfTooDeep } from '../../../base/files/nesting.ts';
 import { destructiveEffectOfLine } from '../../format/commands.ts';
-import { formatYaml, shorten } from '../runbook-text.ts';
+import { formatYaml } from '../runbook-text.ts';
 import { saysNothing, statesDeadline } from './cues.ts';
 import { findContacts, findInterval, findObjectives, listStatements } from './facts.ts';
 import { passageOf, type Proposed, type ProposedStep, proposeItems } from './propose-items.ts';
@@ -17,6 +17,7 @@ import { unmarkPlaceholders } from './shell/placeholders.ts';
 import { Terminal } from './shell/terminal.ts';
 import { leavesOf, type Source, tooDeepToImport } from './source.ts';
 import { withStepHeadings } from './step-headings.ts';
+import { shorten } from '../../../../contract/wording.ts';
 
 export interface ImportedDraft {
   draft: Draft;

@@ -7,7 +7,7 @@ import type { RunbookDraft } from '../draft.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
 import { rehearsalRefusalReason } from '../rules/rehearsal-rules.ts';
-import { listDraftFaults } from '../drafts/draft-faults.ts';
+import { listUnsafeRehearsals } from '../drafts/unsafe-rehearsals.ts';
 import { variablesIn } from '../../../base/shell/template.ts';
 import { commandLinesOf } from '../commands.ts';
 import { backTooEarly } from './message-rules.ts';
@@ -230,11 +230,9 @@ function* suggestLines({ runbook, front }: RunbookDraft): Iterable<LintFinding> 
 
 /** These are warnings, because an error would also keep the runbook from a live run. */
 function* draftFaults({ runbook, front, steps }: RunbookDraft): Iterable<LintFinding> {
-  for (const { rule, message, fix, step, param } of listDraftFaults(runbook)) {
-    const isReported = step !== undefined && rehearsalRefusalReason(step, runbook.front.params) !== null;
-    if (isReported) continue;
-    const ofStep = step && steps.get(step)?.(['id']);
-    yield warningAt(ofStep ?? front(param === undefined ? ['system'] : ['params', param]), rule, message, fix);
+  for (const { message, fix, step } of listUnsafeRehearsals(runbook)) {
+    if (rehearsalRefusalReason(step, runbook.front.params) !== null) continue;
+    yield warningAt(steps.get(step)?.(['id']) ?? front(['system']), 'rehearsal-hits-production', message, fix);
   }
 }
 

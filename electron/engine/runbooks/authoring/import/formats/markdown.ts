@@ -9,9 +9,10 @@ import { frontmatter } from 'micromark-extension-frontmatter';
 import { gfm } from 'micromark-extension-gfm';
 import { findDeepMarkdown } from '../../../../../contract/nesting.ts';
 import { normalizeSpaces } from '../../../../base/files/plain-characters.ts';
-import { formatFence, shorten } from '../../runbook-text.ts';
+import { formatFence } from '../../runbook-text.ts';
 import { type CodePiece, type Piece, type Source, type TextPiece, tooDeepToImport } from '../source.ts';
 import { looksLikeCommands, OTHER_LANGUAGES, readsAsCommand, SHELL_LANGUAGES } from './recognise-code.ts';
+import { shorten } from '../../../../../contract/wording.ts';
 
 export const HTML = 'HTML page';
 const RUNME = 'Runme notebook';

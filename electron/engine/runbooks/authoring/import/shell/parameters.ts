@@ -4,10 +4,11 @@ import { Name } from '../../../../../contract/scalars.ts';
 import { isExampleValue } from '../../../format/drafts/example-values.ts';
 import { BUILT_IN_VARIABLES, escapeTemplate } from '../../../../base/shell/template.ts';
 import { findSecrets } from '../../../../base/secrets/find-secrets.ts';
-import { shorten, toId } from '../../runbook-text.ts';
+import { toId } from '../../runbook-text.ts';
 import { unmarkPlaceholders } from './placeholders.ts';
 import { findFreeName } from '../../../../base/platform/free-name.ts';
 import { isSecretName } from '../../../../../contract/secret-names.ts';
+import { shorten } from '../../../../../contract/wording.ts';
 
 const PLACEHOLDER = /‹|\byour[-_ ]|\bYOUR[-_ ]|[xX]{3}|\.{3}|change[-_]?me/u;
 
