@@ -3,7 +3,6 @@ import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { EngineError } from '../contract/errors.ts';
 import { parseTypedDuration, parseTypedPeriod } from '../contract/typed-duration.ts';
-import { DAY_EXAMPLE, parseTypedDay } from '../contract/typed-time.ts';
 import { capitalize, toSentence } from '../contract/wording.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
@@ -14,16 +13,6 @@ export const TRUST_OPTION = [
   '--trust <vkey>',
   'signer’s public key or key file, such as keys/device.vkey in their data folder',
 ] as const;
-
-/**
- * Parses a date option and returns it in the form `2026-12-01`.
- * @throws EngineError `usage` if the date is invalid or ambiguous
- */
-export function parseDayOption(option: string, text: string): string {
-  const read = parseTypedDay(text, Date.now());
-  if ('day' in read) return read.day;
-  throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: DAY_EXAMPLE });
-}
 
 export const TIME_OPTION = [
   '--time <time>',

@@ -8,6 +8,7 @@ import { formatOnBothClocks, laptopZone } from './laptop-time.ts';
 import { DAY_PATTERN, durationSeconds, Timestamp } from './scalars.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { iso } from './wording.ts';
+import { EngineError } from './errors.ts';
 
 export type TypedTime = { at: number } | { problem: string };
 
@@ -293,4 +294,11 @@ function readSlashed(text: string): Day | string[] | null {
   const spellDay = (month: number, day: number): string =>
     `${year}-${String(month).padStart(2, '0')}-${String(day).padStart(2, '0')}`;
   return [spellDay(b, a), spellDay(a, b)];
+}
+
+/** @throws EngineError `usage`, which starts with the name of the field */
+export function requireDay(name: string, typed: string, now = Date.now()): string {
+  const read = parseTypedDay(typed, now);
+  if ('day' in read) return read.day;
+  throw new EngineError('usage', `${name}: ${read.problem}.`, { hint: DAY_EXAMPLE });
 }

@@ -2,13 +2,10 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { SystemPlan } from '../../electron/engine/recovery/incident/incident-schema.ts';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { type DataFolder, openDataFolder } from '../../electron/engine/data-folder/open/open-data-folder.ts';
 import { listLivePlans } from '../../electron/engine/features/start-incident/cluster-plans.ts';
-import { IncidentConductor } from '../../electron/engine/features/start-incident/conductor.ts';
 import { prepareIncident } from '../../electron/engine/features/start-incident/prepare-incident.ts';
-import { toEntry } from '../../electron/engine/recovery/incident/incidents.ts';
 import { readIncidents } from '../../electron/engine/recovery/incident/read-incidents.ts';
 import { type CommandFolder, commandFolder, errorOf } from '../support/command-folder.ts';
 import { sampleKubernetesReading } from '../support/kubernetes-snapshots.ts';
@@ -207,27 +204,4 @@ describe('after one system was sent to a new namespace', () => {
       earlier_runs: 1,
     });
   });
-
-  it.each(['terminal', 'window'])(
-    'corrects, in the %s, a stored plan that has inherited the namespace',
-    async (host) => {
-      await startAndAbort('wiki', '--to', 'kubernetes://dr/mail-2', '--registry', REGISTRY);
-      await withFolder(async (folder) => {
-        const { incident, plan } = findPlan(folder, 'wiki');
-        const stored = { ...SystemPlan.parse(plan), namespace: undefined, earlier_runs: 1 };
-        folder.journal.append(
-          toEntry({ type: 'incident.planned', data: { ...stored, incident: incident.id, by: 'Kim' } }),
-        );
-        const conductor = new IncidentConductor(folder, { pace: 'auto' });
-        await conductor.resume({ id: incident.id, operator: 'Kim' });
-        expect(findPlan(folder, 'wiki').plan.failure?.code).toBe('refused');
-        if (host === 'window') await conductor.startSystem({ id: incident.id, runbook: plan.runbook });
-        await conductor.close();
-      });
-      if (host === 'terminal') await startAndAbort('wiki');
-      const corrected = await planOf('wiki');
-      expect(corrected).toMatchObject({ target: 'kubernetes://dr', failure: null });
-      expect(Object.values(corrected.params)).not.toContain('mail-2');
-    },
-  );
 });

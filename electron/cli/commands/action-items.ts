@@ -7,9 +7,9 @@ import { formatUtcDateTime } from '../../contract/wording.ts';
 import { ActionItemStatus, ACTION_ITEM_STATUS_LABELS } from '../../contract/vocabulary.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
-import { parseDayOption } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { findActionItem, readActionItems } from '../../engine/audit-log/action-items/action-items.ts';
+import { requireDay } from '../../contract/typed-time.ts';
 
 export function actionItemsCommand(): CliCommand {
   return new CliCommand('action-items')
@@ -114,7 +114,7 @@ function withFields(command: CliCommand): CliCommand {
 /** A value of `-` clears the field. */
 function patchOf(given: Given): ActionItemPatch {
   const { title, description, severity, rootCause, action, owner, due: typed, status, exercise, retest } = given;
-  const due = typed === undefined || typed === '-' ? typed : parseDayOption('--due', typed);
+  const due = typed === undefined || typed === '-' ? typed : requireDay('--due', typed);
   const said = {
     title,
     description,

@@ -12,10 +12,11 @@ import {
   type CustodyChange,
 } from '../../engine/keys/register/custodians.ts';
 import { actorName } from '../keys-input.ts';
-import { wholeNumber, BY_OPTION, parseDayOption, parseValue } from '../option-values.ts';
+import { wholeNumber, BY_OPTION, parseValue } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { RETIRING_DOES_NOT_REVOKE } from '../../contract/key-register.ts';
 import { Id } from '../../contract/scalars.ts';
+import { requireDay } from '../../contract/typed-time.ts';
 
 export function keysCustodianCommand(): CliCommand {
   return new CliCommand('custodian')
@@ -137,7 +138,7 @@ export function keysMarkAwayCommand(): CliCommand {
         name: string,
         { until: typed, back, by }: { until?: string; back?: boolean; by?: string },
       ) => {
-        const until = typed === undefined ? undefined : parseDayOption('--until', typed);
+        const until = typed === undefined ? undefined : requireDay('--until', typed);
         setCustodianAway(writer().escrow.host, name, { away: back !== true, until: until ?? null, by: actorName(by) });
         terminal.document({ custodian: name, away: back !== true, until: until ?? null });
         terminal.line(`${name} is ${back === true ? 'back' : `away${until === undefined ? '' : ` until ${until}`}`}.`);

@@ -7,7 +7,7 @@ import { existingManifestVersion, signRunbooks, verifyRunbooks } from '../../eng
 import { formatRunbookSchema } from '../../engine/runbooks/format/schema.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
-import { wholeNumber, parseDayOption, requireFolder, TRUST_OPTION } from '../option-values.ts';
+import { wholeNumber, requireFolder, TRUST_OPTION } from '../option-values.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readSigner, readVerifiers, printRefusal } from '../signing-keys.ts';
 import { runbookAddCommand, runbookRemoveCommand } from './runbook-add.ts';
@@ -22,6 +22,7 @@ import { readDependencies } from '../../engine/data-folder/open/system-dependenc
 import { acceptedVersion } from '../../engine/data-folder/open/runbook-library.ts';
 import { listAdditionsOfFolder, signAddedRunbooks } from '../../engine/features/editing/sign-added.ts';
 import { accountName } from '../../engine/base/platform/account-name.ts';
+import { requireDay } from '../../contract/typed-time.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
@@ -82,7 +83,7 @@ function lintCommand(): CliCommand {
     .option('--at <date>', 'check due dates as of this date (default: today)')
     .example('blackstart runbook lint runbooks --at 2026-12-01')
     .handle(({ terminal, path, reader }, paths: string[], { at }: { at?: string }) => {
-      const day = at === undefined ? new Date() : new Date(parseDayOption('--at', at));
+      const day = at === undefined ? new Date() : new Date(requireDay('--at', at));
       // Linting must also work where the data folder cannot be read.
       const installed = (): Dependencies => attempt(() => readDependencies(reader().library)) ?? new Map();
       const report = lintPaths(paths.map(path), { at: day, installed });

@@ -3,7 +3,7 @@ import type { HealthCheckAnswer } from '../closing.ts';
 import { describeLateBackup } from '../restore-points.ts';
 import { exampleOfDemo } from '../demo.ts';
 import type { RunView, StepView } from '../run.ts';
-import { formatDuration, pluralize, systemName, toSentence } from '../wording.ts';
+import { formatDuration, pluralize, systemName, toSentence, shorten } from '../wording.ts';
 import {
   formatRecoveryTime,
   hasFailedComparison,
@@ -183,10 +183,7 @@ export function objectiveWarnings(view: RunView): string[] {
 
 const MAX_REASON_LENGTH = 300;
 
-function briefly(text: string): string {
-  const line = text.replace(/\s+/gu, ' ');
-  return line.length > MAX_REASON_LENGTH ? `${line.slice(0, MAX_REASON_LENGTH).toWellFormed()}…` : toSentence(line);
-}
+const briefly = (text: string): string => shorten(toSentence(text), MAX_REASON_LENGTH);
 
 /** Says of each overridden step why it had failed, and why the operator continued. */
 export function describeOverrides(view: Pick<RunView, 'steps'>): string[] {

@@ -1,7 +1,7 @@
 /** Reads what a lost DNS server answered from its settings, because a sandbox cannot ask it. No side effects. */
 import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
-import { listZoneDeclarations } from '../../platforms/server/site/zones.ts';
+import { listZoneDeclarations, absoluteName } from '../../platforms/server/site/zones.ts';
 
 /** Those of BIND, NSD, Knot, Unbound and dnsmasq, and files in the format of /etc/hosts. */
 export const DNS_FILE =
@@ -23,11 +23,6 @@ const MAX_ALIASES = 8;
 
 const withoutRoot = (name: string): string => name.replace(/\.$/u, '').toLowerCase();
 
-function absolute(name: string, origin: string): string {
-  if (name === '@') return origin;
-  return withoutRoot(name.endsWith('.') ? name : `${name}.${origin}`);
-}
-
 function findZoneName(path: string, files: readonly DnsFile[]): string {
   const texts = files.map(({ text }) => text);
   const [name = ''] = listZoneDeclarations(path, texts).flatMap((one) => ZONE_NAME.exec(one)?.[1] ?? []);
@@ -40,13 +35,13 @@ function readZone(text: string, zone: string): NameRecord[] {
   let owner = zone;
   for (const line of text.split('\n')) {
     const newOrigin = /^\$ORIGIN\s+(\S+)/iu.exec(line)?.[1];
-    if (newOrigin !== undefined) origin = absolute(newOrigin, origin);
+    if (newOrigin !== undefined) origin = absoluteName(newOrigin, origin);
     // A line without a name continues the one above.
     const name = /^[\w@*][^\s;]*/u.exec(line)?.[0];
-    if (name !== undefined) owner = absolute(name, origin);
+    if (name !== undefined) owner = absoluteName(name, origin);
     const [, type = '', value = ''] = RECORD.exec(line.replace(/;.*/u, '')) ?? [];
     if (type.toUpperCase() === 'A') records.push([owner, value]);
-    if (type.toUpperCase() === 'CNAME') records.push([owner, absolute(value, origin)]);
+    if (type.toUpperCase() === 'CNAME') records.push([owner, absoluteName(value, origin)]);
   }
   return records;
 }

@@ -13,12 +13,12 @@ import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import type { DataFolder } from '../../data-folder/open/open-data-folder.ts';
 import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open/find-system.ts';
 import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-order.ts';
-import type { HostSpec } from '../../sandbox/throwaway-host.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { isOnCluster } from '../../../contract/system.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveServerPart } from '../../data-folder/open/server-parts.ts';
 import { listClientChecks } from '../../../contract/health-checks.ts';
+import type { SandboxSpec } from '../../../contract/front-matter.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -39,17 +39,14 @@ export interface SelectedSystem {
 /** A system with an unknown site has a target of its own. */
 export const siteKeyOf = ({ site, system }: Pick<SelectedSystem, 'site' | 'system'>): string => site ?? system;
 
-/** Returns the throwaway host on which a rehearsal rebuilds the system, if there is one. */
-export function hostSpecOf(runbook: Runbook): HostSpec | undefined {
-  if (!isRebuild(runbook)) return undefined;
-  return Object.values(runbook.system?.rehearsal.scratch ?? {}).find((spec) => spec.kind === 'host');
-}
+const listSandboxes = (runbook: Runbook): SandboxSpec[] =>
+  isRebuild(runbook) ? Object.values(runbook.system?.rehearsal.scratch ?? {}) : [];
 
-/** Returns the namespace on a sandbox cluster in which a rehearsal rebuilds the system, if there is one. */
-export function namespaceSpecOf(runbook: Runbook) {
-  if (!isRebuild(runbook)) return undefined;
-  return Object.values(runbook.system?.rehearsal.scratch ?? {}).find((spec) => spec.kind === 'namespace');
-}
+/** Returns the throwaway host on which a rehearsal rebuilds the system, if there is one. */
+export const hostSpecOf = (runbook: Runbook) => listSandboxes(runbook).find((spec) => spec.kind === 'host');
+
+/** The same for a namespace on a sandbox cluster. */
+export const namespaceSpecOf = (runbook: Runbook) => listSandboxes(runbook).find((spec) => spec.kind === 'namespace');
 
 const rebuildsHost = (runbook: Runbook): boolean => hostSpecOf(runbook) !== undefined;
 

@@ -28,7 +28,7 @@ export const SystemPlan = z.object({
   restore_point: Timestamp.nullable(),
   site: z.string().nullable(),
   target: z.string().nullable(),
-  /** The namespace of a rebuild on a cluster. A plan without it may have inherited another system's in `target`. */
+  /** The namespace of a rebuild on a cluster. */
   namespace: z.string().optional(),
   params: z.record(z.string(), z.string()),
   assumed_up: z.array(z.string()),

@@ -6,7 +6,7 @@ import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
 import { Id } from '../../../contract/scalars.ts';
 import { escapeTemplate } from '../../base/shell/template.ts';
-import { shorten } from '../../../contract/wording.ts';
+import { shorten, truncate } from '../../../contract/wording.ts';
 
 export { escapeMarkdown, formatFence };
 
@@ -51,8 +51,8 @@ export function withAuthor(text: string, { owner, now }: Author): string {
 
 /** Prepares a name for a step title, which is one line and a template. Markdown is escaped when a heading is written. */
 export function asTitle(name: string): string {
-  const characters = [...escapeInvisible(name.replace(/\s+/gu, ' ').trim())];
-  return escapeTemplate(characters.length > 100 ? `${characters.slice(0, 100).join('')}…` : characters.join(''));
+  const line = name.replace(/\s+/gu, ' ').trim();
+  return escapeTemplate(truncate(escapeInvisible(line), 101));
 }
 
 export const asProse = (text: string): string =>

@@ -85,11 +85,11 @@ async function createRebuilds() {
       .poll(() => SYSTEMS.map((system) => member(system)?.needs_operator), { interval: 250 })
       .toMatchObject(SYSTEMS.map(() => ({ kind, step })));
   const unlock = async (): Promise<void> => {
+    await bothNeed('secret', 'check-target');
+    await folder.runs.executeCommand(runOf('shop').id, { do: 'secret', step: 'check-target', value: SAMPLE_KEY });
     await bothNeed('host-key', 'check-target');
     const fingerprint = move.host.fingerprint();
     await folder.runs.executeCommand(runOf('wiki').id, { do: 'accept-host-key', step: 'check-target', fingerprint });
-    await bothNeed('secret', 'check-target');
-    await folder.runs.executeCommand(runOf('shop').id, { do: 'secret', step: 'check-target', value: SAMPLE_KEY });
   };
   return { ...move, ...opened, reviewed, bothNeed, unlock, oldSite };
 }

@@ -15,6 +15,7 @@ import type { DumpItems } from './dump-item.ts';
 import { type Archive, openArchive } from './read-archive.ts';
 import { readSqlDump } from './read-sql.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
+import { shorten } from '../../../../contract/wording.ts';
 
 /** Large enough to skip any tool output that precedes the dump. */
 export const HEAD_BYTES = 64 * 1024;
@@ -76,7 +77,7 @@ function faultInBeginning(head: Buffer): FoundFault | null {
   if (message !== null)
     return faultQuotingFile(
       'the file starts with program output instead of SQL:',
-      shorten(message),
+      excerptOf(message),
       '. Delete that output, and have pg_dump write the file directly (`--file`)',
     );
   if (SQL.test(text)) return null;
@@ -84,7 +85,7 @@ function faultInBeginning(head: Buffer): FoundFault | null {
   const beginning = /^(?:pg_|mysql|mariadb-|mongo)dump.*/u.exec(text)?.[0] ?? text;
   return /[\0\ufffd]/u.test(text.slice(0, SHOWN))
     ? faultCorrupt('the file is not a pg_dump file: it does not start with PGDMP or SQL')
-    : faultQuotingFile('the file is not a pg_dump file: it starts with', shorten(beginning));
+    : faultQuotingFile('the file is not a pg_dump file: it starts with', excerptOf(beginning));
 }
 
 /** Users may prepend comments, psql commands or SQL to a dump. Only stray tool output lacks a terminating semicolon. */
@@ -98,13 +99,7 @@ function messageBeforeDump(text: string): string | null {
   return before.at(-1)?.endsWith(';') === false ? (before[0] ?? null) : null;
 }
 
-function shorten(text: string): string {
-  const line = text
-    .slice(0, 4 * SHOWN)
-    .replace(/\s+/gu, ' ')
-    .trim();
-  return line.length > SHOWN ? `${line.slice(0, SHOWN)}…` : line;
-}
+const excerptOf = (text: string): string => shorten(text.slice(0, 4 * SHOWN), SHOWN);
 
 export async function openDump(
   input: BackupInput,

@@ -5,7 +5,7 @@ import { compareCodeUnits } from '../../../../contract/compare-code-units.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { KubernetesSettings } from '../../../../contract/system.ts';
 import { listSome } from '../../../backups/contents/list-some.ts';
-import { listAt, textAt } from '../../../base/files/foreign-yaml.ts';
+import { textAt } from '../../../base/files/foreign-yaml.ts';
 import { filesOfRelease, storeObject } from '../../../snapshots/store/kubernetes-files.ts';
 import type { PrivateValues, Reading } from '../../../snapshots/store/source.ts';
 import { sortGaps } from '../../../snapshots/sources/gaps.ts';
@@ -37,7 +37,7 @@ import { describeClaims, findOutsideMounts } from './volumes.ts';
 import { describeWorkload, type LiveWorkload, readWorkload } from './workloads.ts';
 import { describeClusterWide, type ClusterWideReading } from './describe-cluster-wide.ts';
 import { readHistory } from './read-history.ts';
-import { type ReadInPod, readRunningValues } from './running-values.ts';
+import { type ReadInPod, readRunningValues, readWriteTime } from './running-values.ts';
 import { runningExclusion, settleStaleValues } from './stale-values.ts';
 import { hasVersion } from '../../../snapshots/store/image-name.ts';
 import type { Container } from './pod-settings.ts';
@@ -231,10 +231,8 @@ function readStartTimes(workloads: readonly LiveWorkload[], live: LiveObjects): 
 }
 
 /** Controllers update the status all the time, and a snapshot does not store it. */
-function readChangeTime({ metadata }: LiveObject): number {
-  const writers = listAt(metadata, 'managedFields').filter((one) => textAt(one, 'subresource') !== 'status');
-  const times = [textAt(metadata, 'creationTimestamp'), ...writers.map((one) => textAt(one, 'time'))];
-  return endOfSecond(Math.max(...times.map((time) => Date.parse(time ?? '') || 0)));
+function readChangeTime(object: LiveObject): number {
+  return endOfSecond(readWriteTime(object, (one) => textAt(one, 'subresource') !== 'status'));
 }
 
 function nothingDeployed({ context, refused }: NamespaceListing, namespace: string): EngineError {

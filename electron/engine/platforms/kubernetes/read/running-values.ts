@@ -39,13 +39,16 @@ export function podReader(kubectl: Kubectl, namespace: string): ReadInPod {
   };
 }
 
-/** Kubernetes only records when each manager last changed any of its fields, so the data may be older. */
-function writtenAt({ metadata }: LiveObject): number {
-  const writers = listAt(metadata, 'managedFields').filter((one) =>
-    ['f:data', 'f:stringData', 'f:binaryData'].some((field) => valueAt(one, 'fieldsV1', field) !== undefined),
-  );
+/** Kubernetes only records when each manager last changed any of its fields, so a field may be older. */
+export function readWriteTime({ metadata }: LiveObject, isCounted: (manager: unknown) => boolean): number {
+  const writers = listAt(metadata, 'managedFields').filter(isCounted);
   const times = [textAt(metadata, 'creationTimestamp'), ...writers.map((one) => textAt(one, 'time'))];
   return Math.max(...times.map((time) => Date.parse(time ?? '') || 0));
+}
+
+function writtenAt(object: LiveObject): number {
+  const fields = ['f:data', 'f:stringData', 'f:binaryData'];
+  return readWriteTime(object, (one) => fields.some((field) => valueAt(one, 'fieldsV1', field) !== undefined));
 }
 
 /** The oldest comes first. */
