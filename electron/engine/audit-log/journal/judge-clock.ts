@@ -3,7 +3,7 @@
  * off or suspended is not a change.
  */
 import { z } from 'zod';
-import { DAY_MS, HOUR_MS } from '../../../contract/wording.ts';
+import { DAY_MS, HOUR_MS, iso } from '../../../contract/wording.ts';
 import { MAX_CLOCK_SKEW_MS, type WrongClock } from '../../../contract/wrong-clock.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { clockChangeEvent, deviceEvent, readEntryTime } from './event.ts';
@@ -171,7 +171,7 @@ export function judgeClock(log: Log, clock: Clock): ClockStatus {
   const { last, history } = recorded;
   // A change is only recorded with the next entry.
   const pending = clockChangeEvent(last, readEntryTime(clock));
-  const position = { seq: (last?.seq ?? 0) + 1, wall: new Date(clock.now()).toISOString(), boot: clock.bootId() };
+  const position = { seq: (last?.seq ?? 0) + 1, wall: iso(clock.now()), boot: clock.bootId() };
   const { doubt, corrected } = pending === null ? history : afterChange(log, history, { ...pending, ...position });
   if (doubt === null) return { wrong: null, corrected };
   const { offsetMs, host, until, boot } = doubt;

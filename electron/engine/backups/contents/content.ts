@@ -1,6 +1,6 @@
 /** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
 import type { CountedTable, Units } from '../../../contract/restore-test.ts';
-import { countOf, formatBytes } from '../../../contract/wording.ts';
+import { countOf, formatBytes, iso } from '../../../contract/wording.ts';
 import { faultEmpty, type FoundFault } from '../core/fault.ts';
 import { type FileList, listChildren } from '../core/file-list.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
@@ -116,9 +116,7 @@ function countFiles(files: FileList, now: number): CountedFiles {
       rows,
       query: `count ${pattern}`,
       newest:
-        newestMs === 0 || newestMs > now
-          ? null
-          : { at: new Date(newestMs).toISOString(), column: 'modified', query: `newest ${pattern}` },
+        newestMs === 0 || newestMs > now ? null : { at: iso(newestMs), column: 'modified', query: `newest ${pattern}` },
     };
   });
   return { folders, count: files.length, bytes };

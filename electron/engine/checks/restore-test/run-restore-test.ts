@@ -7,7 +7,7 @@ import {
   type DatedRestorePoint,
   type RecognisedBackup,
 } from '../../../contract/restore-test.ts';
-import { toSentence } from '../../../contract/wording.ts';
+import { toSentence, iso } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../../backups/core/context.ts';
 import { type BackupAccess, type RestoreTestDeps, withTestContext } from './test-context.ts';
@@ -174,7 +174,7 @@ export class BackupRestoreTests {
       by,
       runbook,
       started_at: started.wall,
-      ended_at: new Date(clock.now()).toISOString(),
+      ended_at: iso(clock.now()),
       level: level ?? null,
     });
     this.#recordResult(proof);

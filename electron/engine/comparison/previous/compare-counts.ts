@@ -1,6 +1,6 @@
 /** Compares two backups part by part. */
 import type { ComparedCount, Comparison, BackupChange, LeftOutTable } from '../../../contract/comparison.ts';
-import { capitalize, countOf } from '../../../contract/wording.ts';
+import { capitalize, countOf, iso } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../../backups/names/series.ts';
 import type { FoundChange, LocatedChange } from './change.ts';
 import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
@@ -47,7 +47,7 @@ export function compareBackupCounts(
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
   const size = { title: 'Size', before: before.size, now: now.size, is_bytes: true, is_warning: false };
   return {
-    before: { name: before.name, made_at: new Date(before.madeMs).toISOString() },
+    before: { name: before.name, made_at: iso(before.madeMs) },
     changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
     counts: [...changed, ...totals.slice(0, MAX_TOTALS), size],
     ...(found.leftOut.length === 0 ? {} : { left_out: found.leftOut }),

@@ -267,7 +267,7 @@ async function examineSnapshots(
 
 /** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
 export function emptyNightlyResult(clock: Clock, why: string): NightlyResult {
-  const ended = new Date(clock.now()).toISOString();
+  const ended = iso(clock.now());
   return {
     outcome: 'unknown',
     summary: `No backups were verified. ${why}`,

@@ -3,7 +3,7 @@
  * Shares needed for a quorum are held in memory handles until the ceremony ends, and an L1 ceremony keeps none. An
  * unsplit key is a single item that is verified and tested on entry and never kept.
  */
-import { capitalize, toSentence } from '../../../contract/wording.ts';
+import { capitalize, toSentence, iso } from '../../../contract/wording.ts';
 import {
   type CeremonyView,
   type NetworkStatus,
@@ -85,7 +85,7 @@ export class Ceremony {
       );
     this.id = newVerificationId(host.clock.now());
     this.#network = look();
-    this.#beganAt = new Date(host.clock.now()).toISOString();
+    this.#beganAt = iso(host.clock.now());
     const interrupted = [...host.registerState().openCeremonies.keys()].map((id) =>
       toKeyEvent('escrow.ceremony-ended', {
         id,
@@ -485,7 +485,7 @@ export class Ceremony {
   }
 
   #now(): string {
-    return new Date(this.#host.clock.now()).toISOString();
+    return iso(this.#host.clock.now());
   }
 
   #journal(

@@ -4,7 +4,7 @@
  */
 import { isStraySheet, sharesHold } from '../../../contract/judge-verification.ts';
 import { withoutOlderSeals } from './chain-steps.ts';
-import { capitalize } from '../../../contract/wording.ts';
+import { capitalize, iso } from '../../../contract/wording.ts';
 import type { QuorumResult, ShareResult, VerificationRecord } from '../../../contract/key-register.ts';
 import {
   type KeyTestVerdict,
@@ -118,7 +118,7 @@ type Examination = { findings: VerificationFindings; verdict: KeyTestVerdict | n
 
 /** Runs the verification without writing to the journal. */
 export async function examineEnrolledKey(host: KeyRegisterHost, asked: VerificationRequest): Promise<Examination> {
-  const request = { ...asked, beganAt: asked.beganAt ?? new Date(host.clock.now()).toISOString() };
+  const request = { ...asked, beganAt: asked.beganAt ?? iso(host.clock.now()) };
   const key = requireKey(host.registerState(), request.key);
   const version = requireKeyVersion(key, request.version);
   requireVerifiableOffline(request.key, version);

@@ -2,7 +2,7 @@
  * Pure functions that compute each system's measured or forecast recovery time and the incident's critical path. Times
  * are wall-clock milliseconds.
  */
-import { formatDuration, systemName } from '../../../contract/wording.ts';
+import { formatDuration, systemName, iso } from '../../../contract/wording.ts';
 import type { CriticalPathPart } from '../../../contract/incident-view.ts';
 
 export interface PathNode {
@@ -131,7 +131,6 @@ function partOf(
         ? `, and started ${formatDuration(idle / 1000)} after ${before === null ? 'the incident start' : 'that system was recovered'}`
         : `, and has not started`;
   const role = isLast ? `Last system to recover${measured ? '' : ' (forecast)'}` : 'Blocks other systems';
-  const iso = (wall: number): string => new Date(wall).toISOString();
   return {
     runbook: one.runbook,
     system: one.system,

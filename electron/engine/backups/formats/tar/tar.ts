@@ -1,5 +1,5 @@
 /** The `tar` format: a plain or compressed archive, or a chain of incremental ones. */
-import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { countOf, formatBytes, iso } from '../../../../contract/wording.ts';
 import { FILES } from '../../contents/content.ts';
 import { restoreIntoFolder } from '../../contents/restore-into-folder.ts';
 import type { BackupInput } from '../../core/backup-input.ts';
@@ -89,7 +89,7 @@ function inspect(state: TarReading | FoundFault): BackupInspection {
     // `newest_file` is only a hint, because unchanged data can be much older than its backup.
     facts: {
       files: state.files.size,
-      ...(state.newestMs === null ? {} : { newest_file: new Date(state.newestMs).toISOString() }),
+      ...(state.newestMs === null ? {} : { newest_file: iso(state.newestMs) }),
       ...(state.specials.length === 0 ? {} : { left_out: state.specials.length }),
     },
   };

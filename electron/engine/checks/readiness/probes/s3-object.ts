@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { addPeriod, sizeBytes } from '../../../../contract/scalars.ts';
-import { formatBytes, formatDuration } from '../../../../contract/wording.ts';
+import { formatBytes, formatDuration, iso } from '../../../../contract/wording.ts';
 import { ageSeconds, judgeAge, formatPeriod, ageFault } from '../../../backups/core/age.ts';
 import { type S3Address, readS3Address } from '../../../backups/sources/s3/s3-address.ts';
 import { archiveStateNow, restoredUntil, describeArchived } from '../../../backups/sources/s3/s3-archive.ts';
@@ -70,7 +70,7 @@ function describe(head: ObjectHead, evidence: Evidence, now: number): void {
     key: head.key,
     size: head.size,
     age_s: ageSeconds(head.modifiedMs, now),
-    modified: new Date(head.modifiedMs).toISOString(),
+    modified: iso(head.modifiedMs),
     etag: head.etag,
     version_id: head.versionId,
     storage_class: head.storageClass,
@@ -125,7 +125,7 @@ async function judgeLock(
 ): Promise<ProbeResult | null> {
   const lock = head.lock ?? (probe.lock === undefined ? null : await store.lock(head.key));
   if (lock !== null && lock !== 'denied')
-    Object.assign(evidence, { lock: { mode: lock.mode, until: new Date(lock.untilMs).toISOString() } });
+    Object.assign(evidence, { lock: { mode: lock.mode, until: iso(lock.untilMs) } });
   if (probe.lock === undefined) return null;
   const name = basename(head.key);
   if (lock === 'denied')

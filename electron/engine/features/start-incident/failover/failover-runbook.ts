@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { failoverIdOf, NOT_AFTER_DAMAGE, PROMOTE_STEP } from '../../../../contract/failover.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { FrontMatter } from '../../../../contract/front-matter.ts';
-import { systemName } from '../../../../contract/wording.ts';
+import { systemName, iso } from '../../../../contract/wording.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../../base/files/durable-file.ts';
 import type { DataFolder } from '../../../data-folder/open/open-data-folder.ts';
 import { formatAddressMap, reachedAddresses } from '../../../rebuild/addresses.ts';
@@ -148,7 +148,7 @@ export function writeFailoverRunbook(
     system,
     title: systemName(system),
     owner,
-    reviewed: new Date(options.clock.now()).toISOString().slice(0, 10),
+    reviewed: iso(options.clock.now()).slice(0, 10),
     places: {
       standby: { ssh, port, via, sudo, identity: identity && escapeTemplate(identity) },
       'standby-db': { postgres: 'postgres', port: server.port, on: 'standby' },

@@ -21,7 +21,7 @@ import { resolveAct } from '../../tabletop/resolve-act.ts';
 import { type Actor, decideCommand } from '../rules/decide-command.ts';
 import type { ApprovalProof, ResolvedCommand, AdHocVerb } from '../rules/resolved-command.ts';
 import { findTypedSecrets } from './run-view.ts';
-import { toSentence, truncate } from '../../../../contract/wording.ts';
+import { toSentence, truncate, iso } from '../../../../contract/wording.ts';
 import { firstIncidentStart } from '../../../../contract/start-correction.ts';
 import { readNamedFile } from '../../../base/files/read-text-file.ts';
 import type { CommandDecision } from '../state/command-decision.ts';
@@ -250,7 +250,7 @@ async function authenticateApprover(
   const seen = live.view().steps[step.plan.index];
   const shown = seen?.rows?.flatMap(({ commands }) => commands) ?? seen?.commands ?? [];
   const statement = live.journal.blobs.put(Buffer.from(JSON.stringify(shown)));
-  const at = new Date(live.clock.now()).toISOString();
+  const at = iso(live.clock.now());
   const approval = {
     run: live.id,
     step: command.step,
