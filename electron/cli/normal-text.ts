@@ -58,6 +58,7 @@ function argsOf({ id, kind, systems, server = '' }: NormalItem): string[] {
 /** It names the incident, because another one may be the latest when it is run. */
 function commandOf(item: NormalItem, incident: string): string[] {
   if (item.kind === 'nightly') return ['timer', 'set'];
+  if (item.kind === 'new-standby') return ['system', 'set', item.systems[0] ?? 'NAME', '--standby', 'ADDRESS'];
   if (item.kind === 'kit') return ['kit', 'pack', 'FOLDER'];
   // A system has one failback, whatever the incident.
   if (item.kind === 'standby' || item.kind === 'failback') return ['normal', ...argsOf(item)];

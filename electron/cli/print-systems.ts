@@ -46,6 +46,7 @@ import {
   isShownAsPlan,
 } from '../contract/plan-only.ts';
 import { printUses } from './print-uses.ts';
+import { describeHeldData } from '../contract/standby.ts';
 
 const COLOURS: Readonly<Record<SystemVerdict | PrerequisiteState, Colour | null>> = {
   down: 'red',
@@ -108,7 +109,10 @@ export function printRow(terminal: Terminal, row: SystemRow, listed: readonly Fi
   terminal.line(
     `  Data loss:     ${lost === null ? unmeasured : roundedDuration(lost)}${objective('RPO', row.rpo_s)}${until}`,
   );
-  if (row.transfer !== undefined) terminal.line(`  Transfer:      ${describeTransfer(row.transfer)}`);
+  if (row.standby !== undefined)
+    terminal.line(`  Standby:       ${row.standby.address}, ${describeHeldData(row.standby, Date.now())}`);
+  if (row.transfer !== undefined && time?.is_failover !== true)
+    terminal.line(`  Transfer:      ${describeTransfer(row.transfer)}`);
   if (row.depends_on.length > 0) terminal.line(`  Depends on:    ${row.depends_on.map(systemName).join(', ')}`);
 }
 

@@ -8,6 +8,7 @@ import { LAST_CLEAN, LATEST } from '../contract/incident-start.ts';
 import { appendParam, parseTimeOption, TIME_OPTION } from './option-values.ts';
 import { readClusterParams, readSnapshotParam, type RebuildOptions } from './rebuild-options.ts';
 import type { Session } from './session.ts';
+import { STANDBY } from '../contract/standby.ts';
 
 export interface RunOptions extends RebuildOptions {
   param?: Record<string, string>;
@@ -51,12 +52,12 @@ export function withRunOptions(command: CliCommand, mode: Mode): CliCommand {
     command
       .repeatableOption(
         '--to <address>',
-        'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; or "in-place"',
+        'new target: ssh://USER@HOST[:PORT] or kubernetes://CONTEXT/NAMESPACE; OLD=NEW for several hosts; "standby"; or "in-place"',
       )
       .timeOption(
         '--restore-point <time>',
-        'one restore point for all backups and snapshots: a time, "latest" or "last-clean"',
-        [LATEST, LAST_CLEAN],
+        'one restore point for all backups and snapshots: a time, "latest", "last-clean" or "standby"',
+        [LATEST, LAST_CLEAN, STANDBY],
       )
       .repeatableOption(
         '--backups <location>',

@@ -64,6 +64,7 @@ const OF_READINESS = [
   'kit-locked',
   'laptop-disk',
   'exceeds-rto',
+  'standby',
   'wrong-clock',
   'stopped',
   'refresh-failed',

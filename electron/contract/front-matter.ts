@@ -127,6 +127,7 @@ export const SandboxSpec = z.discriminatedUnion('kind', [
     runs: z.enum(['containers', 'systemd', 'plain', 'server']),
     /** The SSH command that starts a shell on the sandbox server. By default, the host is created on this laptop. */
     on: z.array(z.string()).optional(),
+    is_standby: z.literal(true).optional(),
   }),
   /** An empty namespace on a sandbox cluster. Blackstart derives it from the system's `rehearsal.places`. */
   z.strictObject({

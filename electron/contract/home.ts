@@ -18,6 +18,7 @@ import { RecoveryMap } from './recovery-map.ts';
 import { Finding } from './findings.ts';
 import { PlanOnly } from './plan-only.ts';
 import { Use } from './uses.ts';
+import { StandbyStatus } from './standby.ts';
 
 const ExerciseEntry = z.object({
   run: z.string().nullable(),
@@ -68,6 +69,7 @@ export const SystemRow = z.object({
   suspicion: Suspicion.optional(),
   /** The recovery time that every screen shows. */
   recovery_time: RecoveryTime.nullable(),
+  standby: StandbyStatus.optional(),
   /** Absent if a recovery sends nothing to another machine. */
   transfer: TransferForecast.optional(),
   /** Absent if it restores nothing. */

@@ -78,6 +78,8 @@ export type IncidentStart = z.infer<typeof IncidentStart>;
 export const SystemChoice = z.object({
   system: z.string(),
   site: z.string().nullable(),
+  /** The address of its standby. */
+  standby: z.string().optional(),
   depends_on: z.array(z.string()),
   is_example: z.boolean(),
   /** It has a host or cluster that an entry in `targets` can replace. */

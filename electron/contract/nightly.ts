@@ -12,6 +12,7 @@ import { ServerStatus } from './not-protected.ts';
 import { Typed } from './method-shapes.ts';
 import { DiskSpace } from './disk-space.ts';
 import { Finding } from './findings.ts';
+import { StandbyStatus } from './standby.ts';
 
 export const NIGHTLY_RUN_OVERDUE_MS = 2 * DAY_MS;
 
@@ -50,6 +51,7 @@ export const NightlySystem = z.object({
   /** Absent in the results of earlier versions. */
   comparisons: SystemComparisons.optional(),
   disk_space: DiskSpace.optional(),
+  standby: StandbyStatus.optional(),
   /** Errors that prevented a check, the rehearsal or the removal of old snapshots. */
   problems: z.array(z.string()),
 });

@@ -26,6 +26,7 @@ export const RebuildVerb = z.enum([
   'client-checks',
   'switch-dns',
   'update-system-file',
+  'keep-standby',
 ]);
 export type RebuildVerb = z.infer<typeof RebuildVerb>;
 

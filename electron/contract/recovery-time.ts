@@ -29,6 +29,8 @@ export const RunCoverage = z.object({
   is_rebuild: z.boolean(),
   /** Set for a rehearsal on a sandbox server or cluster. */
   is_remote: z.literal(true).exactOptional(),
+  /** The time is that of a failover to the standby, which needs none of the rehearsal's restores. */
+  is_failover: z.literal(true).exactOptional(),
   /** Set for the demo of an example. */
   is_demo: z.literal(true).exactOptional(),
   snapshot: z.string().nullable(),
@@ -117,7 +119,7 @@ export function sendingMs(coverage: RunCoverage): number {
     : Math.max(0, ...sent.map(({ ms }) => ms));
 }
 
-const secondsWithoutTransfer = (time: RecoveryTime): number =>
+export const secondsWithoutTransfer = (time: RecoveryTime): number =>
   Math.max(0, time.seconds - Math.floor(sendingMs(time) / 1000));
 
 /** Returns the recovery time including the upload, as far as the link speed is known. */
@@ -187,6 +189,7 @@ function describeAttended({ walk }: RunCoverage): string {
 export function describeCoverage(coverage: RunCoverage): string {
   const { scope, untested_steps: untested, is_rebuild, is_remote, is_demo, unrehearsed } = coverage;
   if (is_demo === true) return 'demo on sample data';
+  if (coverage.is_failover === true) return 'failover to the standby, from its last refresh';
   if (scope === 'attended') return describeAttended(coverage);
   const skipped = untested === 0 ? '' : `; ${pluralize(untested, 'step', 'steps')} not run as written`;
   if (scope === 'live')

@@ -22,6 +22,7 @@ export const NormalItem = z.object({
     'backup',
     'reboot',
     'nightly',
+    'new-standby',
     'kit',
     'standby',
     'failback',

@@ -10,6 +10,8 @@ export const SandboxChoice = z.strictObject({
   via: Text.optional(),
   identity: Text.optional(),
   sudo: z.boolean().optional(),
+  /** The server keeps what it has restored. */
+  is_standby: z.boolean().optional(),
   by: Text.min(1),
 });
 export type SandboxChoice = z.infer<typeof SandboxChoice>;

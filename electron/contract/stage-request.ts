@@ -83,6 +83,8 @@ export type StageFact = (typeof STAGE_FACTS)[number];
 
 /** The `form` of a backup that the target has restored as its data directory. The step then needs no other action. */
 export const PHYSICAL_FORM = 'physical';
+/** The same for data that a standby has put in place. */
+export const STANDBY_FORM = 'standby';
 
 /** Captured by the last action: the name under which the previous data is preserved, or `nothing`. */
 export const PREVIOUS = 'previous';

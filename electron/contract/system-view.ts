@@ -92,6 +92,8 @@ export const SystemView = z.object({
   has_system_file: z.boolean(),
   /** Null if it is rehearsed on this laptop. Absent if it cannot be rehearsed on a server. */
   sandbox_server: z.string().nullish(),
+  /** It is a whole server, or has that server's standby. */
+  can_have_standby: z.boolean().optional(),
   /** The reasons that the system file gives. */
   not_needed: z.partialRecord(Prerequisite, z.string()),
   backups: z.array(BackupHistory),

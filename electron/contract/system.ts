@@ -284,6 +284,8 @@ export const SystemFile = z.strictObject({
       places: z.record(Id, z.union([z.enum(['temporary', 'none']), ...Object.values(TARGET_KINDS)])).optional(),
       /** The sandbox of the snapshot's host does not run the system, so only a rebuild uses it. */
       rebuild_only: z.boolean().optional(),
+      /** That sandbox server keeps what it has restored. */
+      standby: z.boolean().optional(),
     })
     .optional(),
 });

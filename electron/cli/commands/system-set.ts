@@ -47,6 +47,7 @@ interface Options extends ScriptOptions, SourceOptions, SandboxLoginOptions {
   masterKey?: string;
   notNeeded: string[];
   sandbox?: string;
+  standby?: string;
   sandboxRegistry?: string;
   paused?: string;
   data?: string;
@@ -88,6 +89,7 @@ export function systemSetCommand(): CliCommand {
     .option('--paused <names>', 'comma-separated services that stay stopped after a rebuild')
     .repeatableOption('--exclude <name=reason>', 'leave out a service, or data that needs no backup')
     .repeatableOption('--contact <name=phone,email>', 'add or replace a person to call')
+    .option('--standby <address>', 'ssh://USER@HOST of an empty server that keeps the restored data; none removes it')
     .option('--sandbox <address>', 'ssh://USER@HOST or kubernetes://CONTEXT for rehearsals; never production')
     .option('--sandbox-registry <registry>', 'HOST[:PORT][/PREFIX] that the sandbox cluster pulls from');
   return withSourceOptions(withScriptOptions(withCheckListOptions(withCheckOptions(withSandboxLoginOptions(command)))))
@@ -100,7 +102,7 @@ export function systemSetCommand(): CliCommand {
     .example('blackstart system set --all --check-script smoke-test.sh --script-env TEST_PASSWORD --safe')
     .handle(async (session, names: string[], options: Options) => {
       // A sandbox server is tested and saved under the folder lock.
-      if (options.sandbox === undefined) session.shareFolder();
+      if ((options.sandbox ?? options.standby) === undefined) session.shareFolder();
       const folder = session.writer();
       const systems = selectSystems(folder, names, options);
       const flags = givenFlags(command);
@@ -186,16 +188,17 @@ function readGeneral(options: Options, settings: Settings): SystemEdit {
  * A sandbox server is saved in the files of several systems, so it cannot be part of another edit.
  * @returns null for this laptop, and undefined if the options do not change the sandbox server.
  */
-function readSandboxServer({ sandbox = '' }: Options, flags: string[], settings: Settings): string | null | undefined {
-  const isServer = sandbox === 'none' ? settings().cluster === null : sandbox.startsWith('ssh://');
+function readSandboxServer(options: Options, flags: string[], settings: Settings): string | null | undefined {
+  const { standby, sandbox = standby ?? '' } = options;
+  const own = standby === undefined ? '--sandbox' : '--standby';
+  const isServer =
+    standby !== undefined || (sandbox === 'none' ? settings().cluster === null : sandbox.startsWith('ssh://'));
   if (!isServer) {
     const stray = flags.find((flag) => SANDBOX_LOGIN_FLAGS.includes(flag));
     if (stray === undefined) return undefined;
     throw invalid(`The option ${stray} is for a sandbox server.`, 'Add --sandbox ssh://USER@HOST.');
   }
-  const other = flags.find(
-    (flag) => !['--sandbox', '--accept-host-key', '--by', ...SANDBOX_LOGIN_FLAGS].includes(flag),
-  );
+  const other = flags.find((flag) => ![own, '--accept-host-key', '--by', ...SANDBOX_LOGIN_FLAGS].includes(flag));
   if (other === undefined) return sandbox === 'none' ? null : sandbox;
   throw invalid(`A sandbox server cannot be changed together with ${other}.`, 'Run one command for each.');
 }

@@ -18,6 +18,7 @@ import { listReplacements } from '../../contract/recovery-map.ts';
 import { readRecoveryMap } from '../../engine/features/status/collect-home.ts';
 import { listChangesOfCheck } from '../../contract/handover-lists.ts';
 import { describeLists } from '../../engine/rebuild/describe-handover.ts';
+import { STANDBY } from '../../contract/standby.ts';
 
 interface Setting {
   id: string;
@@ -39,8 +40,11 @@ async function askTarget(draft: StartDraft, { site, kind, systems }: SiteOutlook
   const form = kind === 'cluster' ? 'kubernetes://CONTEXT' : 'USER@HOST';
   const { items } = await readRecoveryMap(folder.options);
   questions.say(`${systems.map(systemName).join(', ')} ran on ${site}.`);
+  const { is_attack: isAttack, choices } = await draft.outlook();
+  const { standby } = choices.find(({ system }) => systems.includes(system)) ?? {};
+  if (standby !== undefined && (await askYesOrNo(draft, `Fail over to the standby ${standby}?`, 'yes')))
+    return draft.setTarget(site, STANDBY);
   for (const text of listReplacements(items, systems)) questions.say(text);
-  const { is_attack: isAttack } = await draft.outlook();
   const toStay = isAttack ? `${IN_PLACE} for the attacked one` : 'Enter to restore in place';
   for (;;) {
     const answer = (await questions.line(`New ${kind} (${form}; ${toStay}): `)).trim();

@@ -15,6 +15,7 @@ import type { Session } from '../session.ts';
 import { chooseRunbook } from '../system-argument.ts';
 import { type EarlierStart, findEarlierStart, findPlannedTargets, withEarlierStart } from './earlier-start.ts';
 import { resolveServerPart } from '../../engine/data-folder/open/server-parts.ts';
+import { STANDBY } from '../../contract/standby.ts';
 
 export interface RecoverOptions extends RunOptions {
   all?: boolean;
@@ -170,7 +171,7 @@ export function readTargets(
   const sites = [...new Set(selected.map(siteKeyOf))];
   const hint = `Use --to OLD=NEW once for each of: ${sites.join(', ')}.`;
   const targets = new Map<string, string>();
-  for (const text of addresses) {
+  for (const text of addresses.filter((one) => one !== STANDBY)) {
     const at = text.indexOf('=');
     const old = at < 0 ? null : text.slice(0, at);
     const address = text.slice(at + 1).trim();
@@ -183,6 +184,7 @@ export function readTargets(
       throw new EngineError('usage', `--to must give exactly one new address for ${site}.`, { hint });
     targets.set(site, address);
   }
+  if (addresses.includes(STANDBY)) for (const site of sites) targets.getOrInsert(site, STANDBY);
   return targets;
 }
 

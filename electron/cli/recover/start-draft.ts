@@ -11,7 +11,11 @@ import { selectSystems } from '../../engine/features/start-incident/select-syste
 import type { RestorePointListings } from '../../engine/recovery/point-selection/offer-restore-points.ts';
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
-import { type IncidentPlan, planIncident } from '../../engine/features/start-incident/plan-incident.ts';
+import {
+  type IncidentPlan,
+  planIncident,
+  toTimelineRequest,
+} from '../../engine/features/start-incident/plan-incident.ts';
 import type { LoginCredential } from '../../engine/features/server-login/set-up-login.ts';
 
 export class StartDraft {
@@ -48,11 +52,9 @@ export class StartDraft {
 
   timeline(): Promise<RestoreTimeline> {
     const selected = selectSystems(this.folder, this.request);
-    const runbooks = selected.map(({ locator }) => locator);
-    const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, this.paramsOf(system)]));
     return readRestoreTimeline(
       this.folder,
-      { runbooks, mode: 'live', params, locations: this.request.locations },
+      toTimelineRequest({ ...this.request, mode: 'live' }, selected),
       this.listings,
     );
   }

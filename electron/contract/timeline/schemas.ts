@@ -94,6 +94,8 @@ export const TimelineRequest = z.strictObject({
   mode: Mode,
   /** The parameters of each runbook, for backup locations that depend on them. */
   params: z.record(z.string(), z.record(z.string(), z.string())),
+  /** The new server of each runbook. If that is its standby, the data that it holds is a restore point too. */
+  targets: z.record(z.string(), z.string()).optional(),
   /** The locations in the folder that the operator has selected, from `BackupSearch.found`. */
   locations: z.array(z.string()).optional(),
 });
@@ -130,6 +132,7 @@ export const RestoreWarning = z.object({
     'later-wal',
     'later-snapshot',
     'far-apart',
+    'standby-only',
     'untested',
   ]),
   system: z.string(),

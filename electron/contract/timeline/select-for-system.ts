@@ -3,10 +3,11 @@ import { isLateBackup, secondsLostWith, findingsOfPoint } from '../restore-point
 import { RECOVERY_TIME } from '../point-in-time.ts';
 import { pairSnapshots } from '../snapshot-pairing.ts';
 import { describeSuspicion, findSuspicion } from '../suspicion.ts';
-import { formatRoughDuration, formatUtcDateTime, HOUR_MS, iso, systemName } from '../wording.ts';
+import { formatRoughDuration, formatUtcDateTime, HOUR_MS, iso, systemName, joinWithAnd } from '../wording.ts';
 import { endOfArchive, pickBackups, type PickedBackup, type SystemPick } from './pick-backups.ts';
 import { RestoreWarning, type SystemSelection, type TimelineSystem } from './schemas.ts';
 import { describeFinding } from '../findings.ts';
+import { STANDBY } from '../standby.ts';
 
 const FAR_APART_MS = HOUR_MS;
 /** A WAL target is rounded up, so that it is after the system's other backups. */
@@ -146,6 +147,14 @@ function warnOfSystem(
         ['suspect', `${subject} is not listed, and its latest is suspect. ${describeSuspicion(suspicion)}`],
       ];
     });
+  const held = tracks.filter(({ points }) => points.length === 1 && points[0]?.value === STANDBY);
+  if (held.length > 0) {
+    const titles = joinWithAnd(held.map(({ title }) => `“${title}”`));
+    warnings.push([
+      'standby-only',
+      `For ${titles} of ${name}, only the standby's data is offered. The store may have newer backups.`,
+    ]);
+  }
   if (snapshot?.is_suspect === true)
     warnings.push([
       'suspect-snapshot',

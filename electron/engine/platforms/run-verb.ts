@@ -17,6 +17,7 @@ const takeTurn = createTurns();
 /** @throws RebuildProblem or EngineError, which fail the step */
 export async function runVerb(call: EngineCall, context: RebuildContext): Promise<void> {
   const platform = platformOf(context.settings);
+  const { standby } = context;
   switch (call.do) {
     case 'check-target':
       await chooseSnapshot(context);
@@ -29,17 +30,21 @@ export async function runVerb(call: EngineCall, context: RebuildContext): Promis
     case 'load-database-images':
       return platform.loadDatabaseImages?.(context);
     case 'load-images':
+      await standby?.beforeSoftware?.(context);
       return platform.installSoftware(context);
     case 'install':
+      await standby?.beforeRestores(context);
       await context.recordSecrets?.(new Map());
       return platform.install(context);
     case 'start-database':
+      await standby?.beforeDatabases?.(context);
       await platform.startDatabases?.(context);
       return prepareServers(context);
     case 'import':
       return platform.importBackups?.(context);
     case 'start':
       await context.waitForOthers();
+      await standby?.beforeServices(context);
       await applyGrants(context);
       return platform.start(context);
     case 'request-page':
@@ -57,7 +62,10 @@ export async function runVerb(call: EngineCall, context: RebuildContext): Promis
       return runClientChecks(context);
     case 'update-system-file':
       await takeTurn('system files', () => moveSite(context), context.signal);
+      await standby?.afterCutover?.(context);
       return platform.afterCutover?.(context);
+    case 'keep-standby':
+      return standby?.keep?.(context);
     // A restore in place needs the rest too, and has no snapshot that would select a platform.
     case 'mount-claim':
       return mountClaim(context, call.claim);

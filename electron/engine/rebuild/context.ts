@@ -72,6 +72,8 @@ export interface RebuildContext {
   records: RebuildRecords | null;
   /** Absent unless the run compares the rebuilt site with production. */
   comparing?: RunComparison | undefined;
+  /** Set if the target is the system's standby. */
+  standby?: RunStandby | undefined;
   /** Absent outside a run. */
   clients?: RunClients;
   /** Masks the run's secrets, and after `open` also the snapshot's. */
@@ -92,6 +94,17 @@ export interface RebuildContext {
   runDir: string;
   clock: Clock;
   signal: AbortSignal;
+}
+
+/** What a refresh or a failover adds to the verbs of a rebuild. */
+export interface RunStandby {
+  beforeSoftware?(context: RebuildContext): Promise<void>;
+  beforeRestores(context: RebuildContext): Promise<void>;
+  beforeDatabases?(context: RebuildContext): Promise<void>;
+  beforeServices(context: RebuildContext): Promise<void>;
+  /** Makes the restored data the standby's state, if the rehearsal has passed. */
+  keep?(context: RebuildContext): Promise<void>;
+  afterCutover?(context: RebuildContext): Promise<void>;
 }
 
 export interface RunComparison {

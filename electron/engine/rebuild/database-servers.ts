@@ -181,7 +181,7 @@ async function applySettings(
       );
     reportWarnings(context, place.name, 'settings', stdout);
   }
-  const restart = mayRestart ? restartCommand(context, place) : null;
+  const restart = mayRestart ? controlCommand(context, place, 'restart') : null;
   if (restart === null) return false;
   const title = `Check whether the server of ${place.name} needs a restart`;
   const { stdout } = await client.run(title, configuration.needsRestartCommand(target));
@@ -191,12 +191,18 @@ async function applySettings(
 }
 
 /** The command's input is the server's workload. Returns null in or beside a cluster, whose servers are never read. */
-function restartCommand({ settings, fill }: RebuildContext, { parent }: ResolvedTarget): string[] | null {
-  if (parent?.name === settings.on) return forEachInput(1, ['systemctl restart -- "$1"']);
+export function controlCommand(
+  { settings, fill }: RebuildContext,
+  { parent }: ResolvedTarget,
+  verb: 'restart' | 'stop' | 'start',
+): string[] | null {
+  if (parent?.name === settings.on) return forEachInput(1, [`systemctl ${verb} -- "$1"`]);
   const project = parent?.parent?.definition;
   if (typeof project !== 'object' || !('compose' in project)) return null;
   const { engine = 'docker', project: name = projectName(posix.basename(project.compose)) } = project;
-  return [...forEachInput(1, [`${engine} restart -t 120 $(${serviceContainers(engine, 'running')})`]), fill(name)];
+  const control = verb === 'start' ? `${engine} start` : `${engine} ${verb} -t 120`;
+  const containers = serviceContainers(engine, verb === 'start' ? 'all' : 'running');
+  return [...forEachInput(1, [`${control} $(${containers})`]), fill(name)];
 }
 
 /** Returns the ids of the servers that dumps are loaded into. */

@@ -13,6 +13,9 @@ disk() {
   for work in "$(stat -c %m -- "$existing/.")"/.blackstart-restore_* "$2".blackstart-new_* "$2"/.blackstart-new_*; do
     [ ! -d "$work" ] || echo "earlier-work $1"
   done
+  # A standby's data is on that disk already.
+  [ "$(stat -L -c %d /var/lib/blackstart-standby/data/*/current | head -n 1)" != "$(stat -L -c %d -- "$existing")" ] ||
+    echo "earlier-work $1"
 }
 
 # BusyBox has no findmnt.

@@ -56,7 +56,8 @@ export function createConnector(laptop: Laptop, host: HostCommands, project = ''
   };
 }
 
-function startRelay({ runTool, dataDir, env }: Laptop, argv: string[]): Promise<Duplex | null> {
+/** The program prints `+` once it is connected. Resolves to null if it exits before that. */
+export function startRelay({ runTool, dataDir, env }: Laptop, argv: string[]): Promise<Duplex | null> {
   const connected = Promise.withResolvers<Duplex | null>();
   const upload = new PassThrough();
   let demand: PromiseWithResolvers<void> | undefined;

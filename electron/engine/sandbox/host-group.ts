@@ -11,6 +11,7 @@ import { scriptFile } from '../base/shell/script-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { LOCAL_RESOLVER } from './scripts/host-scripts.ts';
 import { runOnLaptop } from './sandbox-server.ts';
+import type { SiteNetwork, Network } from './site-network.ts';
 
 export interface PlannedHost extends HostIdentity {
   guests: Guest[];
@@ -29,18 +30,28 @@ export interface GuestHost extends Pick<SystemHost, 'path' | 'connect'> {
   client: SandboxClient | undefined;
 }
 
+/** The rest of a site whose hosts are on several machines. */
+export interface OtherMachines {
+  network: SiteNetwork;
+  hosts: readonly HostIdentity[];
+}
+
 export class HostGroup {
   readonly #machine: Machine;
   readonly #plans: readonly PlannedHost[];
   readonly #clientAddress: string | undefined;
+  readonly #others: OtherMachines | undefined;
   readonly #running: ThrowawayHost[] = [];
   /** Each system's host, or what the machine lacks for it. */
   readonly #places = new Map<string, GuestHost | string>();
   readonly #admitted: Guest[] = [];
   #start: Promise<void> | undefined;
+  /** A site has one client, because a firewall may only admit its address. */
+  #clientNetwork: Network | undefined;
 
   /** @param clientAddress Set if a client must be able to reach the hosts. */
-  constructor(machine: Machine, plans: readonly PlannedHost[], clientAddress?: string) {
+  constructor(machine: Machine, plans: readonly PlannedHost[], clientAddress?: string, others?: OtherMachines) {
+    this.#others = others;
     this.#machine = machine;
     this.#plans = plans;
     this.#clientAddress = clientAddress;
@@ -70,7 +81,7 @@ export class HostGroup {
   async #startAll(): Promise<void> {
     for (const { guests } of this.#plans)
       await this.#machine.server?.refuseProduction(guests.flatMap(({ snapshots }) => snapshots));
-    const needsNetwork = this.#plans.length > 1 || this.#clientAddress !== undefined;
+    const needsNetwork = this.#plans.length > 1 || (this.#clientAddress ?? this.#others) !== undefined;
     const network = needsNetwork ? await this.#startNetwork() : undefined;
     for (const plan of this.#plans) await this.#startHost(plan, network);
   }
@@ -79,12 +90,20 @@ export class HostGroup {
     try {
       const network = await this.#machine.start({ kind: 'network', mounts: [] });
       this.#running.push(network);
-      if (this.#clientAddress !== undefined)
-        await connectClient(this.#machine, network, this.#clientAddress, this.#plans);
+      const own = { machine: this.#machine, host: network };
+      const centre = (await this.#others?.network.join(own)) ?? own;
+      if (this.#clientAddress !== undefined) {
+        await connectClient(centre, this.#clientAddress, this.#listHosts());
+        this.#clientNetwork = centre;
+      }
       return network;
     } catch (thrown) {
       throw thrown instanceof MissingPrerequisiteError ? this.#machine.toError(thrown.message) : thrown;
     }
+  }
+
+  #listHosts(): HostIdentity[] {
+    return [...this.#plans, ...(this.#others?.hosts ?? [])];
   }
 
   async #startHost(own: PlannedHost, network: ThrowawayHost | undefined): Promise<void> {
@@ -98,9 +117,9 @@ export class HostGroup {
     for (const [{ system }, need] of lacking) this.#places.set(system, need);
     if (host === null) return;
     this.#running.push(host);
-    const peers: HostIdentity[] = this.#plans.filter((plan) => plan !== own);
+    const peers = this.#listHosts().filter((plan) => plan !== own);
     if (this.#clientAddress !== undefined) peers.push({ addresses: [this.#clientAddress], names: [] });
-    const client = this.#clientOf(host, network);
+    const client = this.#clientOf(host);
     const need = await configureNetwork(this.#machine, host, { own, peers, guests });
     for (const guest of guests.filter((one) => !lacking.has(one))) {
       this.#admitted.push(guest);
@@ -108,11 +127,12 @@ export class HostGroup {
     }
   }
 
-  #clientOf(host: ThrowawayHost, network: ThrowawayHost | undefined): SandboxClient | undefined {
-    if (network === undefined || this.#clientAddress === undefined) return undefined;
+  #clientOf(host: ThrowawayHost): SandboxClient | undefined {
+    if (this.#clientNetwork === undefined) return undefined;
+    const { machine, host: network } = this.#clientNetwork;
     return {
-      machine: this.#machine.name,
-      outside: (argv) => this.#machine.inNetwork(network, argv),
+      machine: machine.name,
+      outside: (argv) => machine.inNetwork(network, argv),
       inside: (argv) => this.#machine.inNetwork(host, argv),
     };
   }
@@ -161,8 +181,7 @@ async function configureNetwork(machine: Machine, host: ThrowawayHost, plan: Net
  * @throws MissingPrerequisiteError
  */
 async function connectClient(
-  machine: Machine,
-  network: ThrowawayHost,
+  { machine, host: network }: Network,
   address: string,
   hosts: readonly HostIdentity[],
 ): Promise<void> {

@@ -37,6 +37,7 @@ import {
   type HostMount,
 } from './throwaway-host.ts';
 import { START_SERVICES, UNPACK } from './scripts/host-scripts.ts';
+import { STANDBY_DATA, STANDBY_DATA_IN_SANDBOX } from '../../contract/standby.ts';
 
 export interface SystemHost extends ThrowawayHost {
   connect: ConnectToHost;
@@ -148,7 +149,11 @@ async function bootForMost(machine: Machine, { guests, network }: HostRequest): 
 async function boot(machine: Machine, guests: readonly Guest[], network: string | undefined): Promise<ThrowawayHost> {
   const server = guests.find(({ runs }) => runs === 'server');
   if (server === undefined) return machine.start({ ...planHost(machine, guests), network });
-  const host = await machine.start({ kind: 'server', mounts: idMapOf(machine, guests), network });
+  const host = await machine.start({
+    kind: 'server',
+    mounts: [...idMapOf(machine, guests), ...standbyMounts(guests)],
+    network,
+  });
   try {
     const mismatch = findOtherProcessor(machine, host, server);
     if (mismatch !== null) throw new MissingPrerequisiteError(mismatch);
@@ -190,12 +195,15 @@ function idMapOf({ laptop }: Machine, guests: readonly Guest[]): HostMount[] {
   return planIdMap(used);
 }
 
+const standbyMounts = (guests: readonly Guest[]): HostMount[] =>
+  guests.some(({ is_standby }) => is_standby) ? [['standby', STANDBY_DATA, STANDBY_DATA_IN_SANDBOX]] : [];
+
 function planHost(machine: Machine, guests: readonly Guest[]): HostPlan {
   const local = machine.server === null ? guests : [];
   const programs = local.flatMap(({ snapshots }) => standInMounts(snapshots.at(-1), machine.laptop.env));
   return {
     kind: [...new Set(guests.map(({ runs }) => runs))],
-    mounts: [...storageOf(machine, guests).mounts, ...programs, ...idMapOf(machine, guests)],
+    mounts: [...storageOf(machine, guests).mounts, ...programs, ...idMapOf(machine, guests), ...standbyMounts(guests)],
   };
 }
 
@@ -235,7 +243,8 @@ export function spaceForGuests(guests: readonly Pick<Guest, 'sizes'>[], isLaptop
 
 async function findShortage(machine: Machine, host: ThrowawayHost, guests: readonly Guest[]): Promise<string | null> {
   const needed = spaceForGuests(guests, machine.server === null);
-  if (needed > host.freeBytes) {
+  // A standby has most of its data already. Its space was checked when it was set, and each restore checks its own.
+  if (needed > host.freeBytes && standbyMounts(guests).length === 0) {
     const space = `${formatBytes(needed)} of free disk space on ${machine.name} (${formatBytes(host.freeBytes)} is free)`;
     return machine.server === null
       ? `${space}, or a sandbox server. ${howToChooseSandbox(guests.at(-1)?.system)}`

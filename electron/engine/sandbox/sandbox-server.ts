@@ -8,7 +8,7 @@ import type { Snapshot } from '../../contract/snapshot.ts';
 import { createRedactor } from '../base/secrets/create-redactor.ts';
 import { createTemporaryFolder } from '../base/tool/temporary-folder.ts';
 import type { RunTool, ToolOutcome, ToolRequest } from '../base/tool/tool.ts';
-import { START_REMOTE_HOST } from './scripts/host-scripts.ts';
+import { startRemoteHost } from './scripts/host-scripts.ts';
 import { awaitHost, hostArgs, type HostPlan, type Keeper, type ThrowawayHost } from './throwaway-host.ts';
 import { HostKeyError } from '../snapshots/sources/host-access.ts';
 import { SnapshotCatalog } from '../snapshots/store/catalog.ts';
@@ -107,7 +107,8 @@ export class SandboxServer {
     const keeper: Keeper = (onOutput) => {
       const held = createTemporaryFolder(join(this.#laptop.dataDir, 'scratch'));
       const release = (): void => rmSync(held, { recursive: true, force: true });
-      const stages = [['sh', '-c', HOLD, held], this.shell(['-c', START_REMOTE_HOST, 'sh', ...hostArgs(plan)])];
+      const script = startRemoteHost(plan.mounts.some(([how]) => how === 'standby'));
+      const stages = [['sh', '-c', HOLD, held], this.shell(['-c', script, 'sh', ...hostArgs(plan)])];
       const ended = runOnLaptop(this.#laptop, {
         stages,
         onOutput: (bytes) => onOutput(Buffer.from(bytes).toString('utf8')),

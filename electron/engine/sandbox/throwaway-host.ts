@@ -17,8 +17,13 @@ export class MissingPrerequisiteError extends Error {
 /**
  * `ro` and `rw` share a path, `link` creates a symlink, and `disk` or `memory` says where a folder is stored. `ids` is a
  * range of the host's id map: its first id, and OFFSET:COUNT among the ids that the host has on the machine.
+ * `standby` shares the data of a standby.
  */
-export type HostMount = [how: 'ro' | 'rw' | 'link' | 'disk' | 'memory' | 'ids', source: string, target: string];
+export type HostMount = [
+  how: 'ro' | 'rw' | 'link' | 'disk' | 'memory' | 'ids' | 'standby',
+  source: string,
+  target: string,
+];
 
 export type HostSpec = Extract<SandboxSpec, { kind: 'host' }>;
 

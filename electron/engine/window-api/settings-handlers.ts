@@ -69,8 +69,9 @@ export function settingsHandlers(folder: DataFolder, publisher: EventPublisher, 
     },
     'system.choose-sandbox': async (choice) => {
       const { chooseSandbox } = await import('../features/editing/choose-sandbox.ts');
+      const { chooseStandby } = await import('../features/editing/choose-standby.ts');
       try {
-        const { signed } = await chooseSandbox(folder, choice);
+        const { signed } = await (choice.is_standby === true ? chooseStandby : chooseSandbox)(folder, choice);
         changed();
         return { signed };
       } catch (thrown) {

@@ -16,6 +16,7 @@ import { HostGroup } from '../../../electron/engine/sandbox/host-group.ts';
 import { OFFICE_HOST } from '../../support/hosts/projects/office.ts';
 import { ALLOW_SANDBOX } from '../../support/hosts/allow-sandbox.ts';
 import { ADD_USER, leftOn, sandboxOn, START_SESSION } from './sandbox-on.ts';
+import { SiteNetwork } from '../../../electron/engine/sandbox/site-network.ts';
 
 const SLOW = { timeout: FIRST_START_MS };
 const PROJECT = `services:
@@ -196,4 +197,27 @@ it('names everything that a machine lacks at once', SLOW, async () => {
   const server = await startServer({ packages: [] }, 'kim');
   const { start } = await sandboxOn(lab, server, 'kim', 'containers');
   await expect(start()).rejects.toThrow(/A container engine on kim@.* Program newuidmap on kim@/u);
+});
+
+it('connects the hosts on three machines through the laptop, and to nothing else', SLOW, async () => {
+  const network = new SiteNetwork();
+  const identities = [5, 6, 7].map((number) => ({ addresses: [`10.44.0.${number}`], names: [] }));
+  const starts = identities.map(async (own) => {
+    const server = await startServer({}, 'root');
+    const { machine, dataDir } = await sandboxOn(lab, server, 'root', 'plain');
+    const guests = [readGuest({ kind: 'host', system: 'shop', runs: 'plain' }, dataDir)];
+    const hosts = identities.filter((other) => other !== own);
+    const group = new HostGroup(machine, [{ ...own, guests }], undefined, { network, hosts });
+    onTestFinished(() => group.stop());
+    const { path } = await group.hostOf('shop');
+    return (script: string) => server.run(`cd /; sh ${path}/enter -- bash -ec ${quote(script)} | cat`);
+  });
+  const [, ledger, shop] = await Promise.all(starts);
+  onTestFinished(() => network.close());
+  const sendMuch = TELL_PEER.replace('close $client', 'print $client "x" x 20e6; close $client');
+  await ledger?.(`perl -MIO::Socket -e ${quote(sendMuch)} </dev/null >/dev/null 2>&1`);
+  const outside = `(: </dev/tcp/${lab.address}/${MAIL_PORT}) 2>/dev/null || echo cut off`;
+  expect(await shop?.(`{ read peer; echo $peer; wc -c; } </dev/tcp/10.44.0.6/5432; ${outside}`)).toBe(
+    '10.44.0.7\n20000000\ncut off\n',
+  );
 });

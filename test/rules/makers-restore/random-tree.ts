@@ -46,6 +46,54 @@ for number in range(40):
 os.setxattr(folders[1], 'system.posix_acl_default', acl())
 `;
 
+const CHANGE = String.raw`
+import glob, os, random, shutil, sys
+random.seed(int(sys.argv[2]))
+os.chdir(sys.argv[1])
+
+def remove(path):
+    shutil.rmtree(path) if os.path.isdir(path) and not os.path.islink(path) else os.unlink(path)
+
+def write(path):
+    with open(path, 'wb') as file:
+        file.write(random.randbytes(random.randrange(5000)))
+
+def rewrite_unseen(path):
+    state = os.stat(path)
+    with open(path, 'r+b') as file:
+        file.write(random.randbytes(min(state.st_size, 16)))
+    os.utime(path, ns=(state.st_atime_ns, state.st_mtime_ns))
+
+def change_type(path):
+    was_folder = os.path.isdir(path) and not os.path.islink(path)
+    remove(path)
+    if not was_folder:
+        os.mkdir(path)
+    write(path if was_folder else os.path.join(path, 'inner'))
+
+for number in range(5):
+    paths = sorted(glob.glob('**', recursive=True))
+    real = [path for path in paths if not os.path.islink(path)]
+    pick = lambda test: random.choice([path for path in real if test(path)])
+    folder, file = random.choice(['.', pick(os.path.isdir)]), pick(os.path.isfile)
+    deep = random.choice([path for path in paths if path.count('/') > 1] or [file])
+    new = os.path.join(folder, random.choice(['new', '*', '[a]', 'two\nlines', ' space', '$HOME', '#', 'a\\b']) + sys.argv[2] + str(number))
+    random.choice([
+        lambda: write(new),
+        lambda: write(file),
+        lambda: os.mkdir(new),
+        lambda: os.link(file, new),
+        lambda: os.symlink('elsewhere', new),
+        lambda: os.rename(file, new),
+        lambda: remove(deep),
+        lambda: change_type(deep),
+        lambda: rewrite_unseen(file),
+        lambda: os.chmod(pick(os.path.exists), random.choice([0o711, 0o750])),
+        lambda: os.chown(pick(os.path.exists), 77, 78),
+        lambda: os.setxattr(pick(os.path.exists), 'user.note', random.randbytes(8)),
+    ])()
+`;
+
 const DESCRIBE = String.raw`
 import glob, hashlib, os, stat
 for path in glob.glob('**', recursive=True):
@@ -63,6 +111,11 @@ for path in glob.glob('**', recursive=True):
 /** It needs root. The first file is large and has two names, and one file has a hole of 20 MB. */
 export function createRandomTree(path: string, seed: number): void {
   execFileSync(PYTHON, ['-c', CREATE, path, String(seed)]);
+}
+
+/** Makes five changes. One kind keeps a file's size and mtime. */
+export function changeRandomTree(path: string, seed: number): void {
+  execFileSync(PYTHON, ['-c', CHANGE, path, String(seed)]);
 }
 
 export const describeTree = (cwd: string): string[] =>

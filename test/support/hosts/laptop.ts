@@ -54,7 +54,7 @@ export function laptopFor(lab: HostLab, system: string, env: Readonly<Record<str
         'Kim',
         ...options,
       );
-      if (!added.stdout.includes('Stored snapshot')) throw new Error(added.stdout + added.stderr);
+      if (!/Stored (?:the )?snapshot/u.test(added.stdout)) throw new Error(added.stdout + added.stderr);
       return added;
     },
     async refreshAndCheck() {

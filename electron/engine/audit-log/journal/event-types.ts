@@ -59,6 +59,7 @@ const BY_TOPIC = {
   health: ['trying'],
   snapshot: ['storing', 'refreshed', 'accepted', 'removing', 'rehearsed', 'unrehearsed'],
   sandbox: ['restored'],
+  standby: ['set', 'removed', 'refreshed', 'held', 'promoted'],
   baseline: ['storing', 'removing'],
   inventory: ['ignored', 'reopened'],
   access: ['installing'],

@@ -10,6 +10,9 @@ export interface ListedEntry {
   size: number;
   mtimeMs?: number;
   owner?: FileOwner | undefined;
+  /** See `VersionedEntry`. */
+  identity?: number;
+  linkedTo?: string | undefined;
 }
 
 /** How the program on the target names the repository. */
@@ -51,6 +54,8 @@ export interface RepositorySource {
   /** Identifies the content. */
   id: string;
   entries: ReadonlyList<ListedEntry>;
+  /** False if a change of an attribute does not show in an entry's identity. */
+  hasChangeTimes?: boolean;
   /** Null for a repository without one. */
   password: Uint8Array | null;
   /** Borg's key, if it is not in the repository. */
@@ -90,4 +95,6 @@ export interface TargetPolicy {
   /** False in a rehearsal, whose host has no network. */
   isLive: boolean;
   isAttack: boolean;
+  /** On a standby, the folder of the items that it holds, and in a refresh that of the new ones. */
+  standby?: { held: string; next: string | null } | undefined;
 }

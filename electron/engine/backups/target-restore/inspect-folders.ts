@@ -1,9 +1,10 @@
 /** Restores, lists and samples the folders of all steps at once. Each later step then finds its folder inspected. */
 import type { BackupContext } from '../core/context.ts';
-import { type BackupFolder, type FolderRestore, restoreFolders, type RestoreOutcome } from './restore-folders.ts';
+import { restoreFolders, type RestoreOutcome } from './restore-folders.ts';
 import { TargetUnable } from './target-commands.ts';
 import { readSamples, TargetSamples } from './target-samples.ts';
 import { listFolders, type TargetTree } from './target-tree.ts';
+import type { BackupFolder, FolderRestore } from './folder-restore.ts';
 
 export interface InspectedFolder {
   outcome: RestoreOutcome;

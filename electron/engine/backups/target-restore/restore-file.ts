@@ -9,8 +9,9 @@ import type { ListedEntry, RepositorySource, TargetPolicy } from '../core/reposi
 import { NOT_LITERAL } from '../formats/plan-extraction.ts';
 import { matchesPath } from '../names/selection.ts';
 import { idOfPath, indexListing, type ListingIndex } from './listing-index.ts';
-import { type BackupFolder, requireConsent, restoreFolders, takeTurn } from './restore-folders.ts';
+import { requireConsent, restoreFolders, takeTurn } from './restore-folders.ts';
 import { TargetCommands, TargetUnable } from './target-commands.ts';
+import type { BackupFolder } from './folder-restore.ts';
 
 export interface FileOnTarget {
   /** A regular file in a private folder on the target's host. */
@@ -82,7 +83,7 @@ const mayTake = (only: string | undefined, path: string): boolean =>
   only === undefined || only === '.' || matchesPath(only, path);
 
 function toPart(source: RepositorySource, { name, size }: ListedEntry): BackupFolder {
-  return { id: idOfPath(source, name), path: name, destination: '.', files: 1, bytes: size };
+  return { prefix: '', id: idOfPath(source, name), path: name, destination: '.', files: 1, bytes: size };
 }
 
 /** Lists the files that steps name unambiguously. */

@@ -12,14 +12,9 @@ import type { BackupContext } from '../core/context.ts';
 import type { RelayServer, RepositoryAccess, RepositorySource, TargetPolicy } from '../core/repository-source.ts';
 import { isOverSsh, parseRepositoryAddress } from '../../../contract/repository-address.ts';
 import { openRelay } from './relay.ts';
-import {
-  inputOf,
-  MATCHES_PACKAGE,
-  type Printed,
-  type TargetCommands,
-  TargetUnable,
-  withCommonPart,
-} from './target-commands.ts';
+import { inputOf, MATCHES_PACKAGE, type Printed, TargetUnable, withCommonPart } from './target-commands.ts';
+import { prepareChanges } from './standby/fetch-changes.ts';
+import type { BackupFolder, FolderRestore } from './folder-restore.ts';
 
 const AWAIT = scriptFile(new URL('./await.sh', import.meta.url));
 const DETACH = scriptFile(new URL('./detach.sh', import.meta.url));
@@ -30,27 +25,6 @@ const STORE_SECRET = /KEY|SECRET|PASS|TOKEN|SAS|REPOSITORY/u;
 
 /** The first step restores the data of all, and the others find theirs ready. The key is the name of their policy. */
 export const takeTurn = createTurns();
-
-/** A folder, or one file. */
-export interface BackupFolder {
-  id: string;
-  /** Its path in the backup, which is empty for the whole. */
-  path: string;
-  /** Its path on the target, ENGINE:NAME for a volume, or `.` for any file system. */
-  destination: string;
-  files: number;
-  bytes: number;
-}
-
-export interface FolderRestore {
-  source: RepositorySource;
-  policy: TargetPolicy;
-  commands: TargetCommands;
-  own: BackupFolder;
-  others: readonly BackupFolder[];
-  /** The work folder must be where the steps of other folders find it. */
-  isShared: boolean;
-}
 
 /** Returns the files of root's `.ssh` on the lost server, by name. */
 export type ListSshFiles = () => Promise<ReadonlyMap<string, Uint8Array>>;
@@ -72,12 +46,13 @@ export async function requireConsent({ password, key }: RepositorySource, policy
 }
 
 /** @throws TargetUnable */
-export async function restoreFolders(restore: FolderRestore, context: BackupContext): Promise<RestoreOutcome> {
-  const { source } = restore;
-  const before = await awaitTarget(restore, context);
+export async function restoreFolders(whole: FolderRestore, context: BackupContext): Promise<RestoreOutcome> {
+  const { source } = whole;
+  const before = await awaitTarget(whole, context);
   const earlier = outcomeOf(before);
   if (earlier !== null) return earlier;
-  if (before('Program') === undefined) await sendProgram(restore, context);
+  if (before('Program') === undefined) await sendProgram(whole, context);
+  const restore = await prepareChanges(whole, context);
 
   let failure = 'it cannot reach the store';
   const direct = await findDirectAccess(restore, before('Mounted') !== undefined);
@@ -173,8 +148,10 @@ async function findDirectAccess(restore: FolderRestore, isMounted: boolean): Pro
   return direct;
 }
 
-function argsOf({ source, own, others }: FolderRestore, route: string, access: RepositoryAccess): string[] {
-  const folders = [{ ...own, destination: '.' }, ...others];
+function argsOf({ source, policy, own, others }: FolderRestore, route: string, access: RepositoryAccess): string[] {
+  // A refresh keeps all folders on the standby's file system.
+  const isHere = (folder: BackupFolder): boolean => folder === own || policy.standby?.next != null;
+  const folders = [own, ...others].map((folder) => (isHere(folder) ? { ...folder, destination: '.' } : folder));
   const lines = folders.map(({ id, bytes, destination, path }) => [id, bytes, destination, `/${path}`].join('\t'));
   return [route, source.program, source.point, access.repository, lines.join('\n'), ...access.options];
 }

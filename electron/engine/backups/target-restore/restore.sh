@@ -5,6 +5,7 @@
 # Stdin has three lines in base64: the password, Borg's key and the CA certificates. The fourth has NAME:BASE64 for each
 # file of root's .ssh, if that is not installed yet. The environment follows, up to an empty line. On the relay, the rest
 # of stdin and all of stdout belong to the laptop's server.
+# On a standby, the folder `changes` has the patterns and the plan of each folder that is only fetched in part.
 route=$1 program=$2 point=$3 repository=$4 folders=$5
 shift 5
 for variable in $(env | sed -n 's/^\(\(RESTIC\|BORG\)_[A-Z_]*\)=.*/\1/p'); do
@@ -123,11 +124,18 @@ else
   set -- "$@" extract --numeric-ids --sparse --noflags "$point"
 fi
 
-needed=0
+needed=0 has_whole=
 mkdir -p tree ready
+: > patterns
 while read -r id size path; do
   needed=$((needed + size))
   path=${path#/}
+  if [ -e "changes/$id.plan" ]; then
+    remove "tree/$path"
+    cat "changes/$id.patterns" >> patterns
+    continue
+  fi
+  has_whole=true
   # From 0.17, restic verifies the files that exist, and fetches only what is missing. Before 0.20, it empties a file
   # that has several names first, and so leaves zeros in it.
   if [ "$program" = restic ] && has_option --overwrite && find "tree/$path" -type f -links +1 -delete 2> /dev/null; then
@@ -142,6 +150,16 @@ while read -r id size path; do
     set -- "$@" "pp:$path"
   fi
 done < wanted
+if [ -z "$has_whole" ] && [ ! -s patterns ]; then
+  program=true
+elif [ "$program" = restic ]; then
+  while IFS= read -r pattern; do
+    set -- "$@" "--include=$pattern"
+  done < patterns
+elif [ -s patterns ]; then
+  [ -n "$has_whole" ] || echo '- fm:*' >> patterns
+  set -- "$@" --patterns-from "$work/patterns"
+fi
 free=$(($(stat -f -c '%a * %S' .)))
 [ "$free" -gt "$needed" ] || fail "it needs $((needed / 1000000 + 1)) MB, but only $((free / 1000000)) MB is free"
 
@@ -183,6 +201,8 @@ fi
 echo "$route" > route
 while read -r id _ path; do
   remove "ready/$id".*
+  [ ! -e "changes/$id.plan" ] || perl changes/join-held.pl "changes/$id.plan" "tree${path%/}" 2> errors ||
+    fail "the standby's files cannot be used: $(head -n 1 errors | cut -c 1-300)"
   mv -T -- "tree${path%/}" "ready/$id" || fail "$program did not restore $path, or it cannot be moved"
 done < wanted
 remove tree

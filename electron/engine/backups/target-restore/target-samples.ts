@@ -16,9 +16,9 @@ import { claimedType, scanFile } from '../file-types/file-types.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import type { ByteRange, RangeReader } from '../file-types/structure.ts';
 import { predictPart } from '../names/part-names.ts';
-import type { BackupFolder } from './restore-folders.ts';
 import { type TargetCommands, TargetUnable } from './target-commands.ts';
 import { TARGET_PACKING, type TargetEntry, type TargetTree } from './target-tree.ts';
+import type { BackupFolder } from './folder-restore.ts';
 
 const READ_SAMPLES = scriptFile(new URL('./read-samples.pl', import.meta.url));
 /** The scans and the whole files each get this share of a folder's data, within the limits. */

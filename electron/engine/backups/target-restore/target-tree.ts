@@ -7,8 +7,8 @@ import { PackedList, type Packing } from '../core/packed-list.ts';
 import type { FileOwner, RestoredFile } from '../core/restored-files.ts';
 import { plainPath } from '../streamed/entry-tree.ts';
 import { nameOfBytes } from '../transfer/exact-names.ts';
-import type { BackupFolder } from './restore-folders.ts';
 import { type TargetCommands, TargetUnable } from './target-commands.ts';
+import type { BackupFolder } from './folder-restore.ts';
 
 const LIST = scriptFile(new URL('./list.sh', import.meta.url));
 const LIST_TREE = scriptFile(new URL('./list-tree.pl', import.meta.url));

@@ -24,6 +24,9 @@ import type { Laptop } from '../../detection/recognise/backup-locations.ts';
 import { watchProgress } from '../../base/tool/watch-progress.ts';
 import { readComparedPoints } from '../../recovery/point-selection/point-findings.ts';
 import { keyOfBackup } from '../../checks/restore-test/test-context.ts';
+import { readStandbyState } from './read-standby.ts';
+import { targetsStandby } from '../../runbooks/system-file/standby-of.ts';
+import type { StandbyState } from '../../../contract/standby.ts';
 
 /** A hung store must not block a recovery. A slow one takes as long as it needs. */
 const STALLED_SECONDS = 60;
@@ -125,7 +128,14 @@ export function listRestorePoints(
   run: RunToRestore,
   { secrets: held, signal, listings = new Map() }: RestorePointAccess,
 ): Promise<RestorePointOffer[]> {
+  const states = new Map<Runbook, Promise<StandbyState | null>>();
   return offerRestorePoints(run, {
+    async findHeld({ runbook, values, scope, name }) {
+      if (scope !== '' || !targetsStandby(runbook.system?.definition, values)) return null;
+      // The check of the target reports a standby that does not answer.
+      const read = () => readStandbyState(folder, runbook, values).catch(() => null);
+      return (await states.getOrInsertComputed(runbook, read))?.points[name] ?? null;
+    },
     recognise: (backup, runbook) =>
       held === undefined
         ? joinListing(folder, backup, runbook)

@@ -62,6 +62,7 @@ import { adoptKit, prepareAdoption } from './adopt-kit.ts';
 import { describeKitDamage } from './describe-kit-damage.ts';
 import { waiveDifferences } from '../../checks/readiness/waive-differences.ts';
 import { nullIfRefused } from '../../../contract/errors.ts';
+import { createStandbyRecords } from './standby-records.ts';
 
 export interface DataFolder {
   readonly dataDir: string;
@@ -168,6 +169,7 @@ export function openDataFolder(options: DataFolderOptions): DataFolder {
     planChecks: (read, given) => planChecks(readiness, read, given),
     offerRestorePoints: (run, access) => listRestorePoints(folder, run, access),
     rebuildRecords: (of) => createRebuildRecords(folder, of),
+    standbys: createStandbyRecords(() => folder),
     stock: () => readStockInjects(options.runbookDirs),
     faults: (runbook, params) => backupFaultsOf(judge(runbook, params)),
     ...(options.inhibitSleep === undefined ? {} : { inhibitSleep: options.inhibitSleep }),

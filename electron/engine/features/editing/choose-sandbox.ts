@@ -17,6 +17,8 @@ import { editSystemFile } from './edit-system.ts';
 import { dependsOnAll } from '../../../contract/recovery-order.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { withSandboxServer } from '../../runbooks/authoring/sandbox-text.ts';
+import type { SandboxServer } from '../../sandbox/sandbox-server.ts';
+import { standbyOf } from '../../../contract/standby.ts';
 
 type Server = TargetOf<'ssh'>;
 
@@ -32,13 +34,22 @@ export async function chooseSandbox(
   const entries = listConnected(folder, choice.systems);
   const editors = entries.map((entry) => new RunbookFileEditor(folder, entry));
   if (server !== null) await tryServer(folder, server, entries);
+  return saveServer(editors, server, choice.by);
+}
+
+export async function saveServer(
+  editors: readonly RunbookFileEditor[],
+  server: Server | null,
+  by: string,
+  isStandby = false,
+): Promise<{ systems: string[]; signed: boolean }> {
   const signatures: boolean[] = [];
   for (const files of editors) {
     const on = files.runbook.system?.definition.snapshot?.on ?? '';
-    editSystemFile(files, (text) => withSandboxServer(text, on, server));
-    signatures.push(await files.save(choice.by));
+    editSystemFile(files, (text) => withSandboxServer(text, on, server, isStandby));
+    signatures.push(await files.save(by));
   }
-  return { systems: entries.map(({ runbook }) => runbook.front.system), signed: !signatures.includes(false) };
+  return { systems: editors.map(({ runbook }) => runbook.front.system), signed: !signatures.includes(false) };
 }
 
 /** Returns null if the systems that have no sandbox server fit on this laptop together, with their dependencies. */
@@ -84,11 +95,11 @@ function requireAddress(text: string): NonNullable<ReturnType<typeof parseHostAd
   });
 }
 
-const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
+export const findRebuildOnServer = (folder: DataFolder, system: string): OwnEntry | undefined =>
   entriesOfSystem(folder, system).find(({ runbook }) => hostSpecOf(runbook) !== undefined);
 
 /** Returns the systems of each host that has a server system. They run on its software. */
-function listHostedTogether(folder: DataFolder): string[][] {
+export function listHostedTogether(folder: DataFolder): string[][] {
   const sited = listChoices(folder).filter(({ site, is_example }) => site !== null && !is_example);
   const isServer = (system: string): boolean =>
     bootsOwnSoftware(findRebuildOnServer(folder, system)?.runbook.system?.definition);
@@ -103,13 +114,20 @@ function listConnected(folder: DataFolder, systems: readonly string[]): OwnEntry
     throw new EngineError('refused', `System ${unsuited} has no rebuild that a sandbox server can rehearse.`, {
       hint: 'Add a snapshot of its server with "blackstart system add --from". For a cluster, use --sandbox kubernetes://CONTEXT.',
     });
+  const hasStandby = (system: string): boolean =>
+    standbyOf(findRebuildOnServer(folder, system)?.runbook.system?.definition) !== null;
+  const kept = systems.find(hasStandby);
+  if (kept !== undefined)
+    throw new EngineError('refused', `System ${kept} is rehearsed on its standby.`, {
+      hint: `To remove that and its data, run: blackstart system set ${kept} --standby none`,
+    });
   const graph = readGraph(folder);
   const hosts = listHostedTogether(folder);
   const connected = new Set(systems);
   const entries: OwnEntry[] = [];
   for (const system of connected) {
     const entry = findRebuildOnServer(folder, system);
-    if (entry === undefined) continue;
+    if (entry === undefined || hasStandby(system)) continue;
     entries.push(entry);
     const neighbours = hosts.filter((own) => own.includes(system)).flat();
     for (const other of [...(graph.get(system) ?? []), ...neighbours]) connected.add(other);
@@ -126,16 +144,25 @@ export function loginCommandOf(server: Server): string[] {
   return fillCommand(toArgv(wrapForTarget(targets.place('server'), { argv: ['sh'], env: {} })), {}) ?? [];
 }
 
-async function tryServer({ dataDir, runs }: DataFolder, server: Server, entries: readonly OwnEntry[]): Promise<void> {
+/** @param prepareStandby Called once the server is known not to be production. */
+export async function tryServer(
+  { dataDir, runs }: DataFolder,
+  server: Server,
+  entries: readonly OwnEntry[],
+  prepareStandby?: (server: SandboxServer) => Promise<void>,
+): Promise<void> {
   const on = loginCommandOf(server);
   const machine = new Machine(on, runs.sandboxAccess());
   const guests = entries.flatMap(({ runbook }) => {
     const spec = hostSpecOf(runbook);
-    return spec === undefined ? [] : readGuest({ ...spec, on, sizes: runs.sizesOf(runbook) }, dataDir);
+    return spec === undefined
+      ? []
+      : readGuest({ ...spec, on, is_standby: prepareStandby && true, sizes: runs.sizesOf(runbook) }, dataDir);
   });
   // This is the first login, which reports an unknown host key.
   await machine.server?.readFreeBytes();
   for (const { snapshots } of guests) await machine.server?.refuseProduction(snapshots);
+  if (machine.server !== null) await prepareStandby?.(machine.server);
   const { host, lacking } = await startHost(machine, { guests, isTrial: true });
   await host?.stop();
   const [missing] = lacking.values();

@@ -8,7 +8,9 @@ import type { SystemRow } from '../../../contract/home.ts';
 
 export function collectTimings(folder: DataFolder, systems: readonly SystemRow[]): KitContents['timings'] {
   const rebuilds = ownRunbooksIn(folder.library.list()).filter(isRebuild);
-  const recoveries = systems.flatMap(({ system, recovery_time: measured }) => {
+  const recoveries = systems.flatMap(({ system, recovery_time, standby }) => {
+    // The other laptop cannot know whether the standby is still current.
+    const measured = standby?.of_empty_server ?? recovery_time;
     if (measured === null || !isComplete(measured) || hasUnrestored(measured) || hasFailedComparison(measured))
       return [];
     // The comparison names tables and files, and the index of a kit is not encrypted.

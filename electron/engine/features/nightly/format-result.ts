@@ -19,7 +19,7 @@ import {
   VERDICT_LABELS,
 } from '../../../contract/prerequisites.ts';
 import { describeChange, describeRefresh } from '../../../contract/snapshot-changes.ts';
-import { joinWithAnd, systemName } from '../../../contract/wording.ts';
+import { joinWithAnd, systemName, formatUtcDateTime, formatDuration } from '../../../contract/wording.ts';
 import { listComparisons, listDifferences } from '../../../contract/comparison-view.ts';
 import { isOpenDifference } from '../../../contract/production-comparison.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
@@ -90,12 +90,14 @@ function describeFindings(title: string, findings: readonly NightlyFinding[]): s
   return lines.length === 0 ? [] : [title, ...lines];
 }
 
-function describeSystem({ system, verdict, refresh, rehearsal, problems }: NightlySystem): string {
+function describeSystem({ system, verdict, refresh, rehearsal, standby, problems }: NightlySystem): string {
   return [
     `- ${systemName(system)}: ${VERDICT_LABELS[verdict]}.`,
     ...(refresh === null || refresh.outcome === 'unchanged' ? [] : [describeRefresh({ ...refresh, error: null })]),
     ...(refresh?.baseline_error === undefined ? [] : ['Production was not measured.']),
     ...(rehearsal === null ? [] : [`The rehearsal ${REHEARSALS[rehearsal.outcome]}.`]),
+    ...(standby?.data_at == null ? [] : [`The standby has the data of ${formatUtcDateTime(standby.data_at)}.`]),
+    ...(standby?.seconds == null ? [] : [`A failover takes about ${formatDuration(standby.seconds)}.`]),
     ...(problems.length === 0 ? [] : [refresh === null ? LEFT_OUT : UNFINISHED]),
   ].join(' ');
 }
@@ -230,6 +232,21 @@ export function formatMetrics({ outcome, ended_at, backups, systems = [] }: Nigh
           ]),
         ),
       ),
+    ],
+    [
+      'standby_current',
+      '1 if the last refresh of the standby has passed, and is recent.',
+      eachSystem(({ standby }) => (standby === undefined ? [] : [['', Number(standby.state === 'current')]])),
+    ],
+    [
+      'standby_data_timestamp_seconds',
+      'Unix time of the oldest data on the standby.',
+      eachSystem(({ standby }) => (standby?.data_at == null ? [] : [['', seconds(standby.data_at)]])),
+    ],
+    [
+      'standby_failover_seconds',
+      'Duration of a failover, from the last refresh. Absent unless the standby is current.',
+      eachSystem(({ standby }) => (standby?.seconds == null ? [] : [['', standby.seconds]])),
     ],
     [
       'snapshot_changes',

@@ -46,6 +46,9 @@ import { BaselineStore } from '../../comparison/store.ts';
 import { filesOfBaselines } from '../../comparison/backups/restore-measurement.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { isCurrent } from '../status/judge-rehearsals.ts';
+import { addressOfStandby } from '../../runbooks/system-file/standby-of.ts';
+import { recordStandbyEvent } from '../../rebuild/standby-events.ts';
+import { standbyOf } from '../../../contract/standby.ts';
 
 const NOT_EXAMINED = 'The system was not refreshed, checked or rehearsed.';
 
@@ -100,7 +103,7 @@ export function isSameBackup(a: OwnBackup, b: OwnBackup): boolean {
   return a.runbook.system?.definition.snapshot !== undefined && keyOf(a) === keyOf(b);
 }
 
-/** Returns the runbook to rehearse if the latest snapshot has no current rehearsal and nothing is known to be broken. */
+/** Returns the runbook to rehearse if it has a standby or its latest snapshot no current rehearsal, and nothing is known to be broken. */
 export function findDueRehearsal(
   folder: DataFolder,
   { definition: { system }, runbooks }: OwnSystemFile,
@@ -115,6 +118,7 @@ export function findDueRehearsal(
     return null;
   // Only the custodians can unseal a Vault, so the last rehearsal with them has to do. A rekey is a finding of its own.
   if (needsCustodians(folder, system)) return null;
+  if (standbyOf(runbook.system?.definition) !== null) return runbook;
   const awaited = folder.readiness.view(runbook).checks.filter(awaitsSandbox);
   if (awaited.some((check) => loadsInRehearsal(runbook.system?.definition, check))) return runbook;
   const runs = folder.runs.summaries().filter((run) => run.system === system);
@@ -164,13 +168,17 @@ export async function rehearseSnapshots(
     const result = unknown('not-started', describeError(thrown));
     for (const { front } of runbooks) if (!results.has(front.system)) results.set(front.system, { result, run: null });
   }
-  return new Map([...results].map(([system, rehearsal]) => [system, recordRehearsal(folder, system, rehearsal)]));
+  const runbookOf = (system: string) => runbooks.find(({ front }) => front.system === system);
+  return new Map(
+    [...results].map(([system, one]) => [system, recordRehearsal(folder, system, runbookOf(system), one)]),
+  );
 }
 
 /** A rehearsal that could not run on this laptop says nothing about the snapshot, so only its reason is recorded. */
 function recordRehearsal(
   folder: DataFolder,
   system: string,
+  runbook: Runbook | undefined,
   { result, run, isOnlyLate = false }: UnattendedRehearsal,
 ): NightlyRehearsal {
   const snapshot = new SnapshotCatalog(folder.dataDir).latestId(system) ?? '';
@@ -185,7 +193,13 @@ function recordRehearsal(
       seconds,
       step_ms: measureSteps(run),
     });
-  } else recordMissedRehearsal(folder.journal, { system, snapshot, reason: summary.slice(0, 1_000) });
+  } else {
+    const reason = summary.slice(0, 1_000);
+    recordMissedRehearsal(folder.journal, { system, snapshot, reason });
+    const address = addressOfStandby(runbook?.system?.definition);
+    if (address !== null)
+      recordStandbyEvent(folder.journal, { type: 'standby.held', data: { system, address, reason } });
+  }
   return { outcome, summary };
 }
 

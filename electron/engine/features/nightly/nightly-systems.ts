@@ -29,12 +29,13 @@ export async function withFindings(
   const reader = readSystems(options);
   try {
     const { all_findings: all, systems: rows, servers = [] } = await loadHome(reader, options.clock.now());
-    const systems = rows.map(({ system, verdict, because, prerequisites, disk_space, loadComparisons }) => ({
+    const systems = rows.map(({ system, verdict, because, prerequisites, disk_space, standby, loadComparisons }) => ({
       system,
       verdict,
       because,
       prerequisites,
       ...(disk_space && { disk_space }),
+      ...(standby && { standby }),
       comparisons: loadComparisons(),
       ...(work.get(system) ?? { refresh: null, rehearsal: null, problems: [] }),
     }));

@@ -34,6 +34,7 @@ import { conductRehearsal } from '../rehearsal/conduct-rehearsal.ts';
 import { recordSandboxRestore } from '../../recovery/run/manager/record-sandbox-restore.ts';
 import { describeHealth } from '../../../contract/health-results.ts';
 import { purposeOfVerb } from '../../../contract/team-scripts.ts';
+import { createStandbyRecords } from '../../data-folder/open/standby-records.ts';
 
 export interface NightlyApplication {
   runbook: Runbook;
@@ -168,6 +169,7 @@ async function withOwnJournal(
       };
     },
     readiness: () => 'READY',
+    standbys: createStandbyRecords(() => folder),
     checksOf: (id) => folder.readiness.view(folder.library.find(id).runbook).checks,
   });
   const incidents = createIncidents({

@@ -13,6 +13,7 @@ import {
   SPELLED_OUT,
   formatBytes,
   truncate,
+  formatUtcDateTime,
 } from '../../../contract/wording.ts';
 import { renderTable } from '../../base/document/render-part.ts';
 import type { PlannedPerson } from './plan-contacts.ts';
@@ -91,7 +92,10 @@ function describeRecoveryTime(row: SystemRow | undefined): string {
   const isWithin = isWithinRto(time);
   const condition = time.transfer?.speed === null ? describeLinkCondition(time) : '';
   const verdict = isWithin === null ? '' : isWithin ? ` Within the RTO${condition}.` : ' Exceeds the RTO.';
-  return `${formatRecoveryTime(time)}.${verdict}`;
+  const { address, data_at: heldAt } = row?.standby ?? {};
+  const held = heldAt == null ? '' : `, with the data of ${formatUtcDateTime(heldAt)}`;
+  const standby = address === undefined ? '' : ` Standby: ${address}${held}. Recover with --to standby.`;
+  return `${formatRecoveryTime(time)}.${verdict}${standby}`;
 }
 
 function describeDataLoss(row: SystemRow | undefined): string {

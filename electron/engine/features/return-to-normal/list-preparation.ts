@@ -1,5 +1,5 @@
 /** Lists the last items of "Return to normal". Most depend on this laptop's state, so a report only has failed reboots. */
-import type { ReturnToNormal } from '../../../contract/return-to-normal.ts';
+import type { NormalItem, ReturnToNormal } from '../../../contract/return-to-normal.ts';
 import { readPackedSources } from '../../data-folder/open/kit-status.ts';
 import { readTimer } from '../../data-folder/open/read-timer.ts';
 import { type ItemResult, type NewSite, readNewSites, type SiteJournal } from '../../recovery/incident/new-sites.ts';
@@ -7,6 +7,7 @@ import { combine, done, formatMinute, listReboots, open } from '../../recovery/i
 import { isOnlyOnLaptop, readLastPacked, readVerification } from '../../runbooks/kit/kit-events.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { hasLauncher } from '../nightly/timer.ts';
+import { readStandbyEvents } from '../../rebuild/standby-events.ts';
 
 export interface ListSource {
   journal: SiteJournal;
@@ -19,6 +20,7 @@ export function withPreparation(source: ListSource, list: ReturnToNormal): Retur
   const preparation = [
     ...listReboots(sites),
     ...combine({ kind: 'nightly', title: 'Schedule nightly tests' }, sites, () => judgeSchedule(source)),
+    ...listNewStandbys(source, sites),
     ...combine({ kind: 'kit', title: 'Pack a new recovery kit' }, sites, (site) => judgeKit(source, list, site)),
   ];
   return { ...list, preparation };
@@ -28,6 +30,18 @@ function judgeSchedule(source: ListSource): ItemResult {
   const timer = readTimer(source);
   if (timer === null || !hasLauncher(timer)) return open('This laptop has no nightly run.');
   return done(`Scheduled for ${timer.job.at}.`);
+}
+
+function listNewStandbys({ journal }: ListSource, sites: readonly NewSite[]): NormalItem[] {
+  const events = readStandbyEvents(journal);
+  const eventsOf = ({ system, opened_at }: NewSite) =>
+    events.filter(({ data, at }) => data.system === system && Date.parse(at) >= Date.parse(opened_at));
+  const promoted = sites.filter((site) => eventsOf(site).some(({ type }) => type === 'standby.promoted'));
+  return combine({ kind: 'new-standby', title: 'Set a new standby' }, promoted, (site) => {
+    const refresh = eventsOf(site).findLast(({ type }) => type === 'standby.refreshed');
+    if (refresh === undefined) return open('The standby has become production. Set a new one, and rehearse on it.');
+    return done(`${refresh.data.address} was refreshed on ${formatMinute(refresh.at)}.`);
+  });
 }
 
 function judgeKit(source: ListSource, { items }: ReturnToNormal, { system, opened_at }: NewSite): ItemResult {

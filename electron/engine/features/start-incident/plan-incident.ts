@@ -31,6 +31,8 @@ import { keepNamedBases } from './named-base-backups.ts';
 import { paramsOfTarget } from './target-params.ts';
 import { databaseOwnersOf, SKIP_OWNED_DATABASES } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { withExposedParams } from '../../recovery/prepare/open-values.ts';
+import { withHeldPoints } from './standby-points.ts';
+import type { TimelineRequest } from '../../../contract/timeline/schemas.ts';
 
 type Values = Record<string, string>;
 
@@ -64,11 +66,12 @@ const SIGN_CHARACTERS = 300;
 /** @throws EngineError for an unknown system or incident, or an invalid restore point. */
 export async function planIncident(
   folder: DataFolder,
-  request: IncidentRequest,
+  asked: IncidentRequest,
   listings: RestorePointListings,
 ): Promise<IncidentPlan> {
   const now = folder.options.clock.now();
-  const selected = selectSystems(folder, request).map((one, _, all) => withTarget(folder, one, all, request));
+  const selected = selectSystems(folder, asked).map((one, _, all) => withTarget(folder, one, all, asked));
+  const request = await withHeldPoints(folder, asked, selected);
   const typed = nullIfRefused(() => parseIncidentTime('--incident-start', request.outage_at, now)) ?? undefined;
   const joined = findIncidentToJoin(folder, request, selected, typed);
   const outage_at = joined ? findGivenStart(joined, { ...request, outage_at: typed }, now) : (typed ?? iso(now));
@@ -131,23 +134,33 @@ function leaveToOwners({ runbook }: SelectedSystem, known: ReadonlySet<string>):
   return canSkip ? { [SKIP_OWNED_DATABASES]: 'true' } : {};
 }
 
+export function toTimelineRequest(
+  { mode, params, locations }: IncidentRequest,
+  selected: readonly SelectedSystem[],
+): TimelineRequest {
+  return {
+    runbooks: selected.map(({ locator }) => locator),
+    mode,
+    params: Object.fromEntries(selected.map(({ locator, system }) => [locator, params?.[system] ?? {}])),
+    targets: Object.fromEntries(
+      selected.flatMap(({ locator, target }) => (target === null ? [] : [[locator, target]])),
+    ),
+    locations,
+  };
+}
+
 /** A system that cannot be started, for example with an unknown parameter, must not hide the others. */
 async function readTimeline(
   folder: DataFolder,
-  { mode, params: given, restore_point: wanted, locations }: IncidentRequest,
+  request: IncidentRequest,
   selected: readonly SelectedSystem[],
   listings: RestorePointListings,
 ): Promise<{ timeline: RestoreTimeline; problems: Map<string, EngineError> }> {
   const problems = new Map<string, EngineError>();
-  if (mode !== 'live' && wanted === LATEST) return { timeline: createTimeline([]), problems };
-  const params = Object.fromEntries(selected.map(({ locator, system }) => [locator, given?.[system] ?? {}]));
+  if (request.mode !== 'live' && request.restore_point === LATEST) return { timeline: createTimeline([]), problems };
   const read = async (some: readonly SelectedSystem[]): Promise<RestoreTimeline> => {
     try {
-      return await readRestoreTimeline(
-        folder,
-        { runbooks: some.map(({ locator }) => locator), mode, params, locations },
-        listings,
-      );
+      return await readRestoreTimeline(folder, toTimelineRequest(request, some), listings);
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
       const isAlone = some.length === 1;

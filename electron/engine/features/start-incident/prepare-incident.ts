@@ -21,6 +21,7 @@ import type { RestorePointSlot } from '../../../contract/restore-points.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { SnapshotCatalog } from '../../snapshots/store/catalog.ts';
 import { listServices } from './order-rebuilds.ts';
+import { paramsOfStandby } from './standby-points.ts';
 
 /** @param listings A cache. Pass the same one to several calls to query each store only once. */
 export function prepareIncident(
@@ -141,11 +142,13 @@ function listNodes({ runs, dataDir }: DataFolder, { mode }: IncidentRequest, pla
 function uploadOf(
   { runs }: DataFolder,
   request: IncidentRequest,
-  { system, runbook, after, slots }: PlannedSystem & { slots: readonly RestorePointSlot[] },
+  { system, runbook, after, slots, target }: PlannedSystem & { slots: readonly RestorePointSlot[] },
   downtimeMs: number,
 ): Upload {
   const rto_s = optionalSeconds(runbook.front.targets?.rto);
-  const transfer = runs.estimates.uploadOf(runbook, request, slots);
+  // The last refresh has sent what a failover sends.
+  const isFailover = paramsOfStandby(runbook, target) !== null;
+  const transfer = isFailover ? undefined : runs.estimates.uploadOf(runbook, request, slots);
   return { system, after, transfer, spare_s: rto_s === null ? null : rto_s - downtimeMs / 1000 };
 }
 

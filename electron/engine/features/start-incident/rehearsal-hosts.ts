@@ -28,6 +28,7 @@ import type { Snapshot } from '../../../contract/snapshot.ts';
 import { isPrivate } from '../../base/platform/socket-address.ts';
 import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
 import { isSameHost } from '../../snapshots/links/provides.ts';
+import { SiteNetwork } from '../../sandbox/site-network.ts';
 
 /** Returns the run of a dependency, or why it could not start. */
 type FindRun = (runbook: string) => RunState | string;
@@ -40,6 +41,8 @@ export class RehearsalHosts {
   readonly #groups = new Map<string, HostGroup>();
   readonly #lacking = new Map<string, string>();
   readonly #namespaces: NamespaceGroup;
+  readonly #network = new SiteNetwork();
+  readonly #isSpread: boolean;
   readonly #holders = new Set<symbol>();
   readonly #runs: string[] = [];
   readonly #cancelRemoval: () => void;
@@ -50,20 +53,33 @@ export class RehearsalHosts {
     this.#folder = folder;
     this.#namespaces = new NamespaceGroup(folder, systems);
     const guests = systems.flatMap((system) => toGuest(folder, system) ?? []);
-    for (const own of Map.groupBy(guests, machineKeyOf).values()) {
-      const plans = planHosts(own);
-      const checked = systems.filter(({ runbook }) => listClientChecks(runbook.system?.definition).length > 0);
-      const client = chooseClientAddress(
-        folder.dataDir,
-        own.flatMap(({ system }) => (checked.some((one) => one.system === system) ? system : [])),
-        plans.flatMap(({ addresses }) => addresses),
-      );
-      const group = new HostGroup(new Machine(own[0]?.on, folder.runs.sandboxAccess()), plans, client);
-      for (const { system } of own) this.#groups.set(system, group);
-    }
+    const checked = systems.filter(({ runbook }) => listClientChecks(runbook.system?.definition).length > 0);
+    // Each standby serves one server, so a site that has any is spread over several machines.
+    this.#isSpread = guests.some(({ is_standby }) => is_standby);
+    const sites = this.#isSpread ? [guests] : Map.groupBy(guests, machineKeyOf).values();
+    for (const site of sites) this.#createGroups(site, new Set(checked.map(({ system }) => system)));
     this.#systems = systems.filter(({ system }) => this.#groups.has(system));
     // A host on a sandbox server lives as long as a temporary folder on this laptop.
     this.#cancelRemoval = scheduleRemovalOnKill({ scratchDir: join(folder.dataDir, 'scratch') });
+  }
+
+  /** @param checked The systems that have health checks from a client's position. */
+  #createGroups(site: readonly SitedGuest[], checked: ReadonlySet<string>): void {
+    const { dataDir, runs } = this.#folder;
+    const all = planHosts(site);
+    const client = chooseClientAddress(
+      dataDir,
+      site.flatMap(({ system }) => (checked.has(system) ? system : [])),
+      all.flatMap(({ addresses }) => addresses),
+    );
+    const machines = [...Map.groupBy(site, machineKeyOf).values()];
+    for (const own of machines) {
+      const split = all.map((plan) => ({ ...plan, guests: own.filter((guest) => plan.guests.includes(guest)) }));
+      const { plans = [], hosts = [] } = Object.groupBy(split, ({ guests }) => (guests.length > 0 ? 'plans' : 'hosts'));
+      const others = machines.length > 1 ? { network: this.#network, hosts } : undefined;
+      const group = new HostGroup(new Machine(own[0]?.on, runs.sandboxAccess()), plans, client, others);
+      for (const { system } of own) this.#groups.set(system, group);
+    }
   }
 
   /**
@@ -97,7 +113,7 @@ export class RehearsalHosts {
       requirePassed(one.system, findRun(one.runbook.front.id), isComparedLater);
     }
     const host = await group.hostOf(system);
-    for (const one of dependencies) this.#requireHosted(one.system, group);
+    for (const one of dependencies) this.#requireHosted(one.system, group, one.site !== own?.site);
     return { ...host, rehearsedWith: dependencies.map((one) => one.system) };
   }
 
@@ -121,8 +137,9 @@ export class RehearsalHosts {
     return neighbours.length === 0 ? undefined : { values: await group.start(own, rehearsedWith), rehearsedWith };
   }
 
-  #requireHosted(dependency: string, group: HostGroup): void {
-    if (this.#groups.get(dependency) !== group)
+  #requireHosted(dependency: string, group: HostGroup, isOtherServer: boolean): void {
+    const isReached = this.#groups.get(dependency) === group || (this.#isSpread && isOtherServer);
+    if (!isReached)
       throw missing(
         dependency,
         'which is rehearsed on another machine. Give both the same server with "blackstart system set SYSTEM --sandbox ADDRESS".',
@@ -145,6 +162,7 @@ export class RehearsalHosts {
   }
 
   async #remove(): Promise<void> {
+    this.#network.close();
     const removals = [...new Set(this.#groups.values()), this.#namespaces].map((group) => group.stop());
     const checked = (await Promise.allSettled(removals)).every(({ status }) => status === 'fulfilled');
     this.#cancelRemoval();

@@ -24,6 +24,7 @@ import { iso } from '../../../contract/wording.ts';
 import { listBestCopies } from '../../recovery/point-selection/best-locations.ts';
 import { withoutOwnedDatabases } from '../../runbooks/system-file/cluster/database-owners.ts';
 import { isDataUnknown } from '../../snapshots/checks/judge-unknown-data.ts';
+import { paramsOfStandby } from './standby-points.ts';
 
 /**
  * Lists all backup locations in parallel. One that cannot be listed becomes a track with a `problem`.
@@ -48,7 +49,8 @@ async function read(
   const systems = request.runbooks.map(async (id): Promise<TimelineSystem> => {
     const written = findRunbook(id).runbook;
     // A point in time would hide the later restore points.
-    const { [RECOVERY_TIME]: _time, ...params } = request.params[id] ?? {};
+    const { [RECOVERY_TIME]: _time, ...given } = request.params[id] ?? {};
+    const params = { ...paramsOfStandby(written, request.targets?.[id]), ...given };
     const run = snapshotAvailableRunbooks({ findRunbook, builtIns: builtInsOf(folder, written) }, written, params);
     const { runbook } = run.root;
     const { front, steps } = runbook;

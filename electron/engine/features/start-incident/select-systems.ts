@@ -15,10 +15,12 @@ import { findSystem, listSystems, validRunbooksOf } from '../../data-folder/open
 import { recoveryOrder, withoutCycles } from '../../recovery/incident/recovery-order.ts';
 import { dependenciesInUse } from '../../data-folder/open/system-dependencies.ts';
 import { isOnCluster } from '../../../contract/system.ts';
-import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import { resolveServerPart } from '../../data-folder/open/server-parts.ts';
 import { listClientChecks } from '../../../contract/health-checks.ts';
 import type { SandboxSpec } from '../../../contract/front-matter.ts';
+import { addressOfStandby } from '../../runbooks/system-file/standby-of.ts';
+import { STANDBY } from '../../../contract/standby.ts';
 
 export interface SelectedSystem {
   system: string;
@@ -106,10 +108,12 @@ export function listChoices(folder: DataFolder): SystemChoice[] {
   const choices = listSystems(folder.library.inUse.list()).map((named): SystemChoice => {
     const runbooks = validRunbooksOf(named);
     const site = siteOfSystem(runbooks);
+    const standby = addressOfStandby(runbooks.find(isRebuild)?.system?.definition);
     const isServer = site !== null && !site.startsWith('kubernetes:');
     return {
       system: named.id,
       site,
+      ...(standby !== null && { standby }),
       can_move: site !== LAPTOP_SITE && (isServer || runbooks.some((one) => isRebuild(one))),
       depends_on: dependenciesIn(runbooks, graph),
       is_example: named.isExample,
@@ -144,7 +148,7 @@ function selectWithDependencies(folder: DataFolder, request: IncidentRequest): S
     const isAlike = rebuildsHost(one.runbook) ? rebuildsHost : rebuildsNamespace;
     const used = rebuildsServer(one) ? listUsedServers(folder, one.system) : [];
     const checked = listClientChecks(one.runbook.system?.definition).flatMap(({ systems = [] }) => systems);
-    const needed = new Set([...one.depends_on, ...used, ...checked]);
+    const needed = new Set([...one.depends_on, ...used, ...checked, ...listHostOfStandby(folder, one)]);
     for (const name of [...needed].filter((need) => !selected.some(({ system }) => system === need))) {
       const found = findRebuild(folder, name, isAlike);
       if (found instanceof EngineError) one.problem ??= found;
@@ -152,6 +156,16 @@ function selectWithDependencies(folder: DataFolder, request: IncidentRequest): S
     }
   }
   return withServersFirst(selected);
+}
+
+/** A standby has no container engine of its own, so its containers need their server's software. */
+function listHostOfStandby({ library }: DataFolder, { runbook }: SelectedSystem): string[] {
+  const address = addressOfStandby(runbook.system?.definition);
+  const servers =
+    address === null ? [] : library.inUse.runbooks().filter(({ system }) => bootsOwnSoftware(system?.definition));
+  return servers
+    .filter(({ system }) => addressOfStandby(system?.definition) === address)
+    .map(({ front }) => front.system);
 }
 
 /** Of two servers that need each other, only one has the other as its dependency. */
@@ -202,7 +216,8 @@ function selectSystem(folder: DataFolder, request: IncidentRequest, name: string
   const [first] = runbooks;
   const { system } = first.front;
   const site = siteOfSystem(runbooks);
-  const target = request.targets?.[siteKeyOf({ site, system })]?.trim() || null;
+  const named = request.targets?.[siteKeyOf({ site, system })]?.trim() || null;
+  const target = named === STANDBY ? requireStandby(first) : named;
   const wantsRebuild =
     (request.mode !== 'live' || target !== null || request.params?.[system]?.['snapshot'] !== undefined) &&
     new SnapshotCatalog(folder.dataDir).ids(system).length > 0;
@@ -217,6 +232,14 @@ function selectSystem(folder: DataFolder, request: IncidentRequest, name: string
         });
   const locator = path ?? runbook.front.id;
   return { system, runbook, locator, site, target, depends_on: dependenciesIn([runbook], graph), problem };
+}
+
+function requireStandby({ system, front }: Runbook): string {
+  const address = addressOfStandby(system?.definition);
+  if (address !== null) return `ssh://${address}`;
+  throw new EngineError('usage', `${systemName(front.system)} has no standby.`, {
+    hint: `Give its new server with --to ${front.system}=ssh://USER@HOST.`,
+  });
 }
 
 /** A runbook's id or path takes precedence over the name of a system. */

@@ -2,7 +2,14 @@
 import { describeLaptopShortage } from '../../../contract/disk-space.ts';
 import type { SystemRow } from '../../../contract/home.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
-import { expectedSeconds, isWithinRto, type RecoveryTime, withRequiredSpeed } from '../../../contract/recovery-time.ts';
+import {
+  expectedSeconds,
+  isWithinRto,
+  type RecoveryTime,
+  withRequiredSpeed,
+  isComplete,
+  secondsWithoutTransfer,
+} from '../../../contract/recovery-time.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { isRebuild } from '../../../contract/step.ts';
 import { forecastTransfer, type PastRun } from '../../rebuild/forecast-transfer.ts';
@@ -32,7 +39,7 @@ interface MeasuredSystem {
   rto_s: number | null;
 }
 
-interface Capacity {
+export interface Capacity {
   figures: Pick<SystemRow, 'recovery_time' | 'transfer' | 'disk_space'>;
   shortages?: Shortages;
 }
@@ -76,14 +83,21 @@ export function judgeCapacity(
 }
 
 /** The system can still be recovered, so this is a note. */
-export function findExceededRto(system: string, { recovery_time: measured, transfer }: Capacity['figures']): Finding[] {
-  const time = measured && { ...measured, ...(transfer && { transfer }) };
+export function findExceededRto(
+  system: string,
+  { recovery_time: measured, transfer }: Capacity['figures'],
+  canHaveStandby = false,
+): Finding[] {
+  const time = measured && { ...measured, ...(measured.is_failover !== true && transfer && { transfer }) };
   if (time === null || time.rto_s === null || isWithinRto(time) !== false) return [];
+  const rest = secondsWithoutTransfer(time);
+  const isHelped = canHaveStandby && isComplete(time) && time.scope !== 'live' && rest < expectedSeconds(time);
+  const advice = isHelped ? ` With a standby, it would take about ${formatDuration(rest)}.` : '';
   const note = createFinding(system, {
     code: 'exceeds-rto',
     level: 'note',
     subject: 'Recovery time',
-    text: `A recovery takes about ${formatDuration(expectedSeconds(time))}, which exceeds the RTO of ${formatDuration(time.rto_s)}.`,
+    text: `A recovery takes about ${formatDuration(expectedSeconds(time))}, which exceeds the RTO of ${formatDuration(time.rto_s)}.${advice}`,
     action: actionFor(system, 'open', 'Review the recovery time of'),
   });
   return [note];

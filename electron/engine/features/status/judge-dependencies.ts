@@ -13,6 +13,7 @@ export interface JudgedDependency extends Pick<SystemRow, 'system' | 'verdict' |
   isUnloaded?: true;
   findings?: SystemRow['findings'];
   lost_s?: number | null;
+  recovery_time?: SystemRow['recovery_time'];
   prerequisites?: Pick<SystemRow['prerequisites'], 'backups'>;
 }
 

@@ -26,6 +26,7 @@ const TestedSystem = SystemRow.pick({
   rehearsed_at: true,
   was_live: true,
   recovery_time: true,
+  standby: true,
   lost_s: true,
   backup: true,
   checked: true,

@@ -54,6 +54,7 @@ import { findingsOfUnrestored } from '../../snapshots/store/unrestored-files.ts'
 import { findingsOfExclusions } from './exclusions.ts';
 import { listCheckFindings } from '../health-checks/check-findings.ts';
 import { findUnconfinable } from '../../platforms/kubernetes/controllers.ts';
+import { type DatedStandbyEvent, readStandbyEvents } from '../../rebuild/standby-events.ts';
 
 export interface SnapshotFacts {
   latest: string | null;
@@ -87,6 +88,7 @@ export interface LaptopFacts {
   /** @param runbooks Those of all the user's own systems. */
   servers?: ((runbooks: readonly Runbook[]) => ServerStatus[]) | undefined;
   capacity?: CapacityFacts;
+  standbyEvents?: readonly DatedStandbyEvent[];
   /** Measured on the laptop that packed the imported kit. */
   kitTimes?: KitContents['timings']['recoveries'];
   kitKey?: HomeView['setup']['kit_key'];
@@ -147,6 +149,7 @@ export function readLaptopFacts(
       sizesOf: (runbook, checks) => readSizes(catalog, { runbook, checks }),
       nightly: rehearsals,
     },
+    standbyEvents: readStandbyEvents(journal),
     kitTimes: readKitContents(kitRoot(dataDir))?.timings.recoveries ?? [],
     kitKey: judgeKitKey(escrowed, kit),
     lockedSystems: kit?.is_locked === true ? kit.systems : [],

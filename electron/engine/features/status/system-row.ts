@@ -36,14 +36,14 @@ import type { LaptopFacts } from './read-laptop-facts.ts';
 import { type Attempt, chooseRecoveryTime, listAttempts } from './rehearsals.ts';
 import { compareWorstFirst, distinctChecks, judgeRequiredChecks, withoutRepeatedChecks } from './system-checks.ts';
 import { isRebuild } from '../../../contract/step.ts';
-import { sourceKindOf, isFromLocalFile } from '../../../contract/system.ts';
+import { sourceKindOf, isFromLocalFile, type SystemFile } from '../../../contract/system.ts';
 import { withoutFalseAges } from './backup-history.ts';
 import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import type { SystemComparisons } from '../../../contract/production-comparison.ts';
 import { selectCompared } from './rebuild-comparison.ts';
 import { backupComparisonOf } from '../../../contract/backup-comparison.ts';
 import { type JudgedDependency, judgeUnloaded, withDatabaseLoss } from './judge-dependencies.ts';
-import { findExceededRto, judgeCapacity } from './judge-capacity.ts';
+import { findExceededRto, judgeCapacity, type Capacity } from './judge-capacity.ts';
 import { siteOfSystem } from '../../runbooks/system-file/site-of.ts';
 import { withFirstSeen } from '../../findings/first-seen.ts';
 import { findCompared } from './judge-rehearsals.ts';
@@ -60,6 +60,9 @@ import { isImported } from '../../runbooks/format/drafts/imported-steps.ts';
 import { isOnlyPlan } from '../../../contract/plan-only.ts';
 import { systemName } from '../../../contract/wording.ts';
 import { viewPlan } from './judge-plan.ts';
+import { judgeStandby } from './judge-standby.ts';
+import { addressOfStandby } from '../../runbooks/system-file/standby-of.ts';
+import { expectedSeconds } from '../../../contract/recovery-time.ts';
 
 export interface SystemFacts extends LaptopFacts {
   /** Excludes the examples if they are hidden. */
@@ -186,19 +189,20 @@ function buildRow(
   );
   const checks = distinctChecks(reports);
   const ownLoss = listOwnLosses(series.length === 0 ? [] : [backups.lostSeconds], settings, checks, now);
-  const { figures, shortages } = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
+  const capacity = judgeCapacity({ runbooks, checks, time, rto_s: objectives.rto_s }, facts);
+  const { figures, findings: ofTime } = judgeTime({ system, definition, dependencies }, capacity.figures, facts);
   const schedule = facts.drills.filter(({ runbook }) => ids.includes(runbook));
   const plan = isOnlyPlan(inherited, checks, runbooks.some(isImported)) ? viewPlan(runs, schedule) : undefined;
   const verdictFacts: VerdictFacts = {
     plan,
     stored: [
       ...facts.storedFindings(system, runbooks),
-      ...findExceededRto(system, figures),
+      ...ofTime,
       ...findNeverMeasured(system, lostServerOf(deploymentOf(system, facts))),
       ...findUnstoredServer(system, allRunbooksOf(facts)),
       ...findLoops(system, chainOf(facts)),
     ],
-    shortages,
+    shortages: capacity.shortages,
     hasSandbox: hasSandbox(definition),
     bootsOwnSoftware: bootsOwnSoftware(definition),
     system,
@@ -254,6 +258,29 @@ function buildRow(
     },
   };
   return withPublishedResults(row, facts.nightlyServer, { runbooks, testedAt: findLastTest(checks), now });
+}
+
+interface TimedSystem {
+  system: string;
+  definition: SystemFile | undefined;
+  dependencies: readonly JudgedDependency[];
+}
+
+/** A current standby shortens the recovery time. */
+function judgeTime(
+  { system, definition, dependencies }: TimedSystem,
+  measured: Capacity['figures'],
+  facts: SystemFacts,
+) {
+  const address = addressOfStandby(definition);
+  if (address === null)
+    return { figures: measured, findings: findExceededRto(system, measured, bootsOwnSoftware(definition)) };
+  const { standbyEvents: events = [], suspicions, now } = facts;
+  const isSuspect = (suspicions?.get(system) ?? []).some(({ until }) => until === null);
+  const waitSeconds = Math.max(0, ...dependencies.map(({ recovery_time: time }) => (time ? expectedSeconds(time) : 0)));
+  const standby = judgeStandby({ system, address, events, isSuspect, waitSeconds, time: measured.recovery_time, now });
+  const figures = { ...measured, recovery_time: standby.time, standby: standby.status };
+  return { figures, findings: [...findExceededRto(system, figures), ...standby.findings] };
 }
 
 const withRto = (time: SystemRow['recovery_time'], rto_s: number | null) => time && { ...time, rto_s };

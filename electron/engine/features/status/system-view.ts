@@ -25,7 +25,7 @@ import { compareTitles } from '../../runbooks/format/compare-titles.ts';
 import { viewHealth } from './system-health.ts';
 import { listChecksToRun, listOpenChecks } from './prerequisite-checks.ts';
 import { type JudgedSystem, withoutInputs } from './system-row.ts';
-import { modelOf } from '../../runbooks/system-file/platforms/models.ts';
+import { modelOf, bootsOwnSoftware } from '../../runbooks/system-file/platforms/models.ts';
 import { addressOfSandbox } from '../system-plan/sandbox-target.ts';
 import { prerequisiteOf } from '../../../contract/prerequisites.ts';
 import { viewStorage } from './storage/view-storage.ts';
@@ -40,6 +40,7 @@ import { compareSnapshots } from '../../snapshots/store/changes.ts';
 import { listRequirements } from './requirements.ts';
 import type { DiskSpace } from '../../../contract/disk-space.ts';
 import { findProviders } from '../../snapshots/links/cluster-providers.ts';
+import { standbyOf } from '../../../contract/standby.ts';
 
 export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView {
   const row = withoutInputs(judged);
@@ -78,6 +79,7 @@ export function viewSystem(folder: DataFolder, judged: JudgedSystem): SystemView
     has_system_file: definition !== undefined,
     not_needed,
     sandbox_server: modelOf(settings)?.site === 'server' ? addressOfSandbox(definition) : undefined,
+    can_have_standby: bootsOwnSoftware(definition) || standbyOf(definition) !== null,
     drill_every: every === undefined ? null : describePeriod(every),
     backups: listSystemBackups(runbooks, readRestoreTestMarks(folder.journal)).map((backup) =>
       toHistory(backup, counted, suspicions, now),

@@ -45,6 +45,7 @@ import { fullAddress } from '../../detection/recognise/located-copies.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { type ComparedPoint, indexResults } from './point-findings.ts';
 import { isRemoteLocation } from '../../../contract/repository-address.ts';
+import { STANDBY } from '../../../contract/standby.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -53,6 +54,8 @@ export type RestorePointListings = Map<string, Promise<Found>>;
 
 export interface RestorePointSources {
   recognise(backup: NamedBackup, runbook: Runbook): Promise<Found>;
+  /** In a failover, returns the restore point that the standby has. */
+  findHeld?(use: RestorePointUse): Promise<OfferedRestorePoint | null>;
   laptopOf(runbook: Runbook): Laptop;
   marks(): readonly RestoreTestMark[];
   compared(): readonly ComparedPoint[];
@@ -164,6 +167,44 @@ async function offer(
   if (chooser.value === null) return { ...about, ...NO_BACKUP, problem: FOUND_IN_RUN, obstacle: 'open' };
   const { value } = chooser;
   const judging = { ...known, use, value, limit, suspicions, now: sources.now };
+  const held = (await sources.findHeld?.(use)) ?? null;
+  const ofStandby = held && offerHeld(held, judging);
+  if (ofStandby !== null && value === STANDBY) return { ...about, ...ofStandby };
+  const stored = await offerStored(all, judging, sources);
+  return { ...about, ...(ofStandby === null ? stored : withHeld(stored, ofStandby)) };
+}
+
+/** The refresh has verified it, so only later signs of an attack speak against it. */
+function offerHeld(point: OfferedRestorePoint, judging: Judging): Judged {
+  const { name, source, size, made_at } = point;
+  const listing: Listing = { at: source, engine: 'folder', copies: [{ name, size, made_at }] };
+  const value = judging.value === STANDBY ? '' : judging.value;
+  const judged = judge(listing, { ...judging, value, marks: [], compared: [] });
+  const copies = judged.copies.map(({ suspect }): OfferedRestorePoint => {
+    const proven_at = point.proven_at ?? made_at;
+    return { ...point, value: STANDBY, standing: 'proven', proven_at, ...(suspect !== undefined && { suspect }) };
+  });
+  return { ...judged, copies, chosen: judged.chosen && (copies[0] ?? null) };
+}
+
+/** The standby's restore point is the default if the stores have none, or only older ones. */
+function withHeld<Stored extends Judged>(stored: Stored, held: Judged): Stored | Judged {
+  const isListed = (own: OfferedRestorePoint): boolean =>
+    stored.copies.some(({ name, made_at }) => name === own.name && made_at === own.made_at);
+  const unlisted = held.copies.filter((own) => !isListed(own));
+  const copies = [...stored.copies, ...unlisted].sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at));
+  const { chosen } = stored;
+  const isOlder = (own: OfferedRestorePoint): boolean =>
+    chosen === null || (chosen.has_wal_archive !== true && Date.parse(chosen.made_at) < Date.parse(own.made_at));
+  return { ...(held.chosen !== null && isOlder(held.chosen) ? held : stored), copies };
+}
+
+async function offerStored(
+  all: readonly RestorePointUse[],
+  judging: Judging,
+  sources: RestorePointSources,
+): Promise<Judged & Pick<RestorePointOffer, 'coverages' | 'isPartial'>> {
+  const { use, value } = judging;
   const usual = await list(use, sources);
   const usualCopies = 'problem' in usual ? [] : judge(usual, { ...judging, value: '' }).copies;
   const asked = await listFurther(usual, usualCopies, judging, sources);
@@ -188,7 +229,7 @@ async function offer(
         };
   const copies = [...selected.copies, ...elsewhere.flatMap(({ judged }) => judged.copies)];
   if (further.length > 0) copies.sort((a, b) => Date.parse(b.made_at) - Date.parse(a.made_at));
-  return { ...about, ...selected, coverages, copies, isPartial };
+  return { ...selected, coverages, copies, isPartial };
 }
 
 /** Offers what the restore step finds by itself, or at a path that the operator has entered. */

@@ -6,7 +6,7 @@ import { isLeftOut, withoutOpenCondition } from '../../runbooks/system-file/rehe
 import { namesUsedIn } from '../../runbooks/system-file/shared-values.ts';
 import { withParamsOfMode } from './open-values.ts';
 import type { RebuildVerb } from '../../../contract/rebuild.ts';
-import { withoutProvisioning } from '../../runbooks/system-file/rebuild/script-steps.ts';
+import { withoutVerb } from '../../runbooks/system-file/rebuild/script-steps.ts';
 import { withoutDocumentCommand } from '../../runbooks/format/drafts/imported-steps.ts';
 import { withOnlyItsForm } from '../../runbooks/format/drafts/rehearsal-forms.ts';
 
@@ -17,8 +17,10 @@ import { withOnlyItsForm } from '../../runbooks/format/drafts/rehearsal-forms.ts
  */
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
   const withParams = withParamsOfMode(read, mode);
-  const runbook = mode === 'live' ? withoutProvisioning(withParams) : withParams;
   const isRehearsal = mode === 'rehearsal';
+  const ofRecovery = isRehearsal ? withParams : withoutVerb(withParams, 'keep-standby');
+  // A live recovery provisions its machines before its runs start.
+  const runbook = mode === 'live' ? withoutVerb(ofRecovery, 'provision') : ofRecovery;
   // Only a runbook that rebuilds the system can be rehearsed on an empty host.
   const isHosted = isRebuild(runbook);
   const lastOf = (verb: RebuildVerb) => runbook.steps.findLast(({ block }) => block.at?.verb === verb)?.id;

@@ -7,11 +7,11 @@ import type { RestoredFile } from '../../backups/core/restored-files.ts';
 import { NOT_LITERAL } from '../../backups/formats/plan-extraction.ts';
 import { parentOf } from '../../backups/streamed/entry-tree.ts';
 import { idOfPath, indexListing, type ListingIndex } from '../../backups/target-restore/listing-index.ts';
-import type { BackupFolder } from '../../backups/target-restore/restore-folders.ts';
 import { TargetUnable } from '../../backups/target-restore/target-commands.ts';
 import type { ListOmitted } from '../../backups/target-restore/target-files.ts';
 import { type FolderRules, isInside } from './plan-content.ts';
 import { type BackupTree, selectContent } from '../../backups/streamed/select-content.ts';
+import type { BackupFolder } from '../../backups/target-restore/folder-restore.ts';
 
 /** @throws TargetUnable unless the step restores one whole folder */
 export function selectOwnFolder(
@@ -23,7 +23,7 @@ export function selectOwnFolder(
   if (path === null) throw new TargetUnable('the step does not select one folder of the repository');
   if (path === '' && rootGuard?.findProblem(index.names()) != null)
     throw new TargetUnable('the backup also has other data');
-  return measureFolder(source, path, request.target);
+  return measureFolder(source, path, request.target, request.prefix);
 }
 
 /** Leaves out a folder that is inside another one, because it would be moved with that. */
@@ -41,7 +41,7 @@ export function selectOtherFolders(
     if (found === null || !/^(?:\/|docker:|podman:)\P{Cc}*$/u.test(destination)) continue;
     const overlaps = ({ path }: BackupFolder): boolean =>
       path === found || isInside(found, path) || isInside(path, found);
-    if (!folders.some(overlaps)) folders.push(measureFolder(source, found, destination));
+    if (!folders.some(overlaps)) folders.push(measureFolder(source, found, destination, request.prefix));
   }
   return folders.filter((folder) => folder !== own);
 }
@@ -70,9 +70,9 @@ export function createOmittedLister(
   };
 }
 
-function measureFolder(source: RepositorySource, path: string, destination: string): BackupFolder {
+function measureFolder(source: RepositorySource, path: string, destination: string, prefix: string): BackupFolder {
   const { files = 0, bytes = 0 } = indexListing(source).folders.get(path) ?? {};
-  return { id: idOfPath(source, path), path, destination, files, bytes };
+  return { id: idOfPath(source, path), prefix, path, destination, files, bytes };
 }
 
 function findFolder(index: ListingIndex, request: StageRequest, savedPaths: readonly string[]): string | null {

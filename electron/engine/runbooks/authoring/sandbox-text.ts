@@ -15,11 +15,16 @@ const WithSandbox = z.object({
 });
 
 /** @param on The name of the target that the server replaces. */
-export function withSandboxServer(text: string, on: string, server: TargetOf<'ssh'> | null): string {
-  return withMap(text, 'rehearsal', ({ places, rebuild_only: _, ...others }) => {
+export function withSandboxServer(text: string, on: string, server: TargetOf<'ssh'> | null, isStandby = false): string {
+  return withMap(text, 'rehearsal', ({ places, rebuild_only: _, standby: _standby, ...others }) => {
     const entries = Object.entries(Places.parse(places)).filter(([name]) => name !== on);
     if (server !== null)
-      return { ...others, places: Object.fromEntries([...entries, [on, server]]), rebuild_only: true };
+      return {
+        ...others,
+        places: Object.fromEntries([...entries, [on, server]]),
+        rebuild_only: true,
+        ...(isStandby && { standby: true }),
+      };
     return entries.length === 0 ? others : { ...others, places: Object.fromEntries(entries) };
   });
 }

@@ -23,6 +23,8 @@ import { secretsOfProbe } from '../format/probe-secrets.ts';
 import { claimActions } from './cluster/claim-actions.ts';
 import { unsealActions } from './rebuild/database-targets.ts';
 import { GROUP_MAP, USER_MAP } from './rebuild/rebuild-values.ts';
+import { planStandbyLoad } from '../../databases/standby-load.ts';
+import { STANDBY_DATA_IN_SANDBOX, standbyOf } from '../../../contract/standby.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
@@ -68,11 +70,16 @@ export function compileRestore(
   return {
     actions: [
       stageAction(stage, loadTarget),
-      ...(claimActions(stage, loadTarget, placer) ?? planLoad(loadTarget)),
+      ...(claimActions(stage, loadTarget, placer) ?? planLoadFor(loadTarget, prefix, placer.resolver)),
       ...unsealingAfter(step, placer),
     ],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
+}
+
+function planLoadFor(target: LoadTarget, prefix: string, { system, hosted }: ResolvedTargets): StepAction[] {
+  if (hosted === undefined || system === null || standbyOf(system) === null) return planLoad(target);
+  return planStandbyLoad(target, `${STANDBY_DATA_IN_SANDBOX}/${system.system}/next/${prefix}`);
 }
 
 function loadTargetOf(step: Restore, placer: StepPlacer, prefix: string): LoadTarget {

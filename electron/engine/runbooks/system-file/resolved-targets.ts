@@ -15,6 +15,7 @@ import { databasePodName, inDatabasePod, sandboxClusterOf } from './cluster/sand
 import { modelOf } from './platforms/models.ts';
 import type { PlatformModel } from './platforms/platform-model.ts';
 import type { TargetUse } from '../../../contract/engine-work.ts';
+import { standbyOf } from '../../../contract/standby.ts';
 
 /** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
@@ -100,6 +101,7 @@ export class ResolvedTargets {
       system: this.system.system,
       runs,
       ...(server === null ? {} : { on: toArgv(wrapForTarget(server, { argv: ['sh'], env: {} })) }),
+      ...(standbyOf(this.system) !== null && { is_standby: true }),
     };
     const behaviour = throwawayHost(`{{scratch.${sandboxName(name)}.path}}`, server);
     return { name, definition: { ssh: THROWAWAY_LOGIN }, behaviour, parent: null, isTemporary: false };

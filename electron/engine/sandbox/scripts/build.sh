@@ -7,6 +7,7 @@
 #
 # A MOUNT is `ro SOURCE TARGET`, `rw SOURCE TARGET` or `link SOURCE TARGET`. A host for a command has no /usr unless it is
 # among them. `ids FIRST OFFSET:COUNT` is a range of its id map, which otherwise has the ids below 65,536.
+# `standby SOURCE TARGET` is like `rw`, but the files keep their owners.
 stage=$1
 kind=$2
 shift
@@ -136,6 +137,13 @@ share() {
   done
 }
 
+# A container masks parts of /proc and /sys. The host can only mount its own if this namespace has them whole.
+unmask_kernel() {
+  for type in proc sysfs; do
+    mkdir -p "whole/$type" && mount -t $type $type "whole/$type"
+  done
+}
+
 overlay_usr() {
   mount -t overlay -o lowerdir=/usr,upperdir=root/run/usr/upper,workdir=root/run/usr/work usr root/usr
 }
@@ -178,6 +186,11 @@ while [ $# -gt 0 ]; do
     rw)
       chown -hR "$first:$first" "$2"
       share "$@"
+      ;;
+    standby)
+      chown "$first:$first" "$2"
+      share rw "$2" "$3"
+      unmask_kernel 2>/dev/null || true
       ;;
     link)
       mkdir -p "$(dirname "root$3")"

@@ -6,6 +6,7 @@ import { scriptFile } from '../../base/shell/script-file.ts';
 import { ID_FUNCTIONS, REMOVE_HOST } from '../../base/tool/subordinate-ids.ts';
 import { DATA_DISK, FOLDERS_ROOT, ON_DISK } from './disk-folders.ts';
 import { TRY_ENGINE } from './engine.ts';
+import { STANDBY_FOLDER } from '../../../contract/standby.ts';
 
 const KEEP = scriptFile(new URL('./keep.sh', import.meta.url));
 const ENTER = scriptFile(new URL('./enter.sh', import.meta.url));
@@ -69,8 +70,8 @@ export const START_HOST = [
   'exec sh "$0/keep" "$@"',
 ].join('\n');
 
-/** Takes the arguments of `keep`. */
-export const START_REMOTE_HOST = withVariables(
-  { REMOVE_HOST, START_HOST },
-  scriptFile(new URL('./start-remote-host.sh', import.meta.url)),
-);
+const START_REMOTE_HOST = scriptFile(new URL('./start-remote-host.sh', import.meta.url));
+
+/** The script takes the arguments of `keep`. */
+export const startRemoteHost = (isStandby: boolean): string =>
+  withVariables({ REMOVE_HOST, START_HOST, STANDBY: isStandby ? STANDBY_FOLDER : '' }, START_REMOTE_HOST);

@@ -132,8 +132,8 @@ function NormalList({ next, ...props }: NormalListProps & Pick<Result, 'next'>) 
         <StatusIcon state={ITEM_LABELS[item.is_manual ? 'manual' : item.state]} />
         <span className={due === null ? 't2 anywhere' : 'med anywhere'}>{item.title}</span>
         <span className="t2">{item.detail}</span>
-        {due === 'kit' ? (
-          <Button label={label} to={{ screen: 'kit' }}>
+        {due === 'kit' || due === 'new-standby' ? (
+          <Button label={label} to={due === 'kit' ? { screen: 'kit' } : settingsOf(item)}>
             {button}
           </Button>
         ) : item === next ? (
@@ -210,3 +210,7 @@ function OpenActionItems({ runs, normal }: { runs: readonly RunView[]; normal: R
     </Card>
   );
 }
+
+/** A system's name leads to its page too. */
+const settingsOf = ({ systems: [runbook = ''] }: NormalItem) =>
+  ({ screen: 'system', runbook, tab: 'settings' }) as const;

@@ -89,6 +89,7 @@ const ITEM_BUTTONS: Readonly<Record<NormalItem['kind'], string>> = {
   backup: 'Verify…',
   reboot: 'Reboot…',
   nightly: 'Schedule…',
+  'new-standby': 'Set…',
   kit: 'Pack…',
   standby: 'Seed…',
   failback: 'Fail back…',

@@ -46,6 +46,7 @@ function SiteRow({ site, rows }: { site: string | null; rows: readonly SystemRow
     <tr>
       <th scope="rowgroup" colSpan={SYSTEMS.columns.length}>
         <b className="semi">{SYSTEMS.site(site)}</b> {SYSTEMS.rehearsed(rows, now)}
+        {SYSTEMS.standby(rows, now)}
       </th>
     </tr>
   );
@@ -114,6 +115,7 @@ function RecoveryTimeCell({ row: { recovery_time: time, rto_s } }: { row: System
   return (
     <td title={formatRecoveryTime(time)}>
       <Figure text={isLowerBound ? SYSTEMS.atLeast(text) : text} seconds={time.seconds} target={rto_s} />
+      {time.is_failover === true && <div className="s12 t3">{SYSTEMS.onStandby}</div>}
       {upload !== null && <div className={isWithinRto(time) === false ? 's12 tx c-red' : 's12 t3'}>{upload}</div>}
     </td>
   );

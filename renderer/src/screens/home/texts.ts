@@ -13,6 +13,7 @@ import { formatMinutes, nameSystems, systemName } from '../../wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { parseClusterAddress } from '../../../../electron/contract/cluster-address.ts';
 import { type Use, USES } from '../../../../electron/contract/uses.ts';
+import { describeHeldData } from '../../../../electron/contract/standby.ts';
 
 export const HOME = {
   loading: { title: 'Systems', detail: 'Loading systems…' },
@@ -124,6 +125,13 @@ export const SYSTEMS = {
       ? `${times.length} of ${rows.length} ${verb}`
       : `${verb} ${formatAgo(oldest, now)}`;
   },
+  /** The systems of a server share its standby, so the one with the oldest data stands for all. */
+  standby: (rows: readonly SystemRow[], now: number): string => {
+    const standbys = rows.flatMap(({ standby }) => standby ?? []);
+    const [oldest] = standbys.toSorted((a, b) => (a.data_at ?? '').localeCompare(b.data_at ?? ''));
+    return oldest === undefined ? '' : ` · standby ${oldest.address}: ${describeHeldData(oldest, now)}`;
+  },
+  onStandby: 'on the standby',
   objectives: 'RTO: recovery time objective. RPO: recovery point objective.',
   unmeasured: (name: 'RTO' | 'RPO', objective: number | null) =>
     objective === null ? 'Unknown' : `Unknown, ${name} ${formatDuration(objective)}`,

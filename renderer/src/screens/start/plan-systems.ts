@@ -15,6 +15,8 @@ export interface PlannedSystem {
   hasChoice: boolean;
   isNew: boolean;
   takesAddress: boolean;
+  /** The address of its standby. */
+  standby?: string;
 }
 
 export interface Selection {
@@ -37,19 +39,20 @@ export function planSystems(
     const row = rows.find((one) => one.id === id || one.parts?.some((part) => part.id === id) === true);
     const system = row?.system ?? id;
     const place = catalog.choices.findIndex((one) => one.system === system);
-    const { site = null, can_move: canMove = false } = catalog.choices[place] ?? {};
+    const { site = null, can_move: canMove = false, standby } = catalog.choices[place] ?? {};
     const isRebuild = row?.is_rebuild === true;
     const prefersNew = isRebuild || (canMove && (isAttack || catalog.alarmed.includes(system)));
-    return { id, system, place, site: site ?? system, canMove, isRebuild, prefersNew };
+    return { id, system, place, site: site ?? system, canMove, isRebuild, prefersNew, standby };
   });
   return known
     .toSorted((a, b) => a.place - b.place)
-    .map(({ id, system, site, canMove, isRebuild }) => {
+    .map(({ id, system, site, canMove, isRebuild, standby }) => {
       const pair = isLive ? findRecoveryPair(rows, id) : null;
       const hasChoice = pair !== null || (isLive && canMove && !isRebuild);
       const server = servers[site] ?? (known.some((one) => one.site === site && one.prefersNew) ? 'new' : 'original');
       const isNew = hasChoice ? server === 'new' : isLive && isRebuild;
-      return { system, runbook: pair?.[server] ?? id, site, hasChoice, isNew, takesAddress: isNew && canMove };
+      const runbook = pair?.[server] ?? id;
+      return { system, runbook, site, hasChoice, isNew, takesAddress: isNew && canMove, ...(standby && { standby }) };
     });
 }
 

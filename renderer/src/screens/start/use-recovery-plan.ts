@@ -120,7 +120,12 @@ export function useRecoveryPlan(selection: Selection, home: HomeView, draft: Sta
   const runbooks = systems.map(({ runbook }) => runbook);
   const params = Object.fromEntries(runbooks.map((id) => [id, { ...values.judgedOf(id) }]));
   const { locations } = draft;
-  const listing = useQuery('incident.timeline', { runbooks, mode, params, locations });
+  const standbys = Object.fromEntries(
+    systems.flatMap(({ runbook, site, standby, takesAddress }) =>
+      takesAddress && standby !== undefined ? [[runbook, draft.addresses[site] ?? '']] : [],
+    ),
+  );
+  const listing = useQuery('incident.timeline', { runbooks, mode, params, locations, targets: standbys });
   const timeline = useLatest(listing.result);
   const [joining, setJoining] = useState(NOT_JOINING);
   const offered = findOpenIncident(home.incidents ?? [], systems, mode);

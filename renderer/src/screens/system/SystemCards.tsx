@@ -35,7 +35,8 @@ export function RecoveryTimeCard({ row }: Pick<SystemView, 'row'>) {
         <dd>{CARDS.target(row.rpo_s)}</dd>
       </dl>
       <p>{CARDS.measured(row.recovery_time)}</p>
-      {transfer !== undefined && (
+      {row.standby !== undefined && <p>{CARDS.standby(row.standby, now)}</p>}
+      {transfer !== undefined && row.recovery_time?.is_failover !== true && (
         <p className={isLinkTooSlow(transfer) ? 'tx c-red' : undefined}>{CARDS.transfer(transfer)}</p>
       )}
       {row.plan_only === undefined && <p>{CARDS.lastTried(row, now)}</p>}

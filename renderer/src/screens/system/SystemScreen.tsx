@@ -197,7 +197,7 @@ function HistoryTab({ view, runbooks }: { view: SystemView; runbooks: readonly R
 /** Finds the row of a runbook or of one of its parts. An invalid file can have the id of a valid one. */
 function findRunbookRow(all: readonly RunbookRow[], id: string): RunbookRow | undefined {
   const matching = all.filter((row) => [row, ...(row.parts ?? [])].some((one) => one.id === id));
-  return matching.find(({ error }) => error === null) ?? matching[0];
+  return matching.find(({ error }) => error === null) ?? matching[0] ?? all.find(({ system }) => system === id);
 }
 
 /** Returns the files of the owner's system, its usable runbooks, and the one of those to show. */

@@ -14,6 +14,7 @@ import { effectOf, type ProductionComparison } from '../../../../electron/contra
 import { describeTransfer, type TransferForecast } from '../../../../electron/contract/transfer-forecast.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { isShownAsPlan } from '../../../../electron/contract/plan-only.ts';
+import { describeHeldData, type StandbyStatus } from '../../../../electron/contract/standby.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -189,6 +190,7 @@ export const CARDS = {
   target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
   measured: (time: RecoveryTime | null) => `Recovery time: ${formatRecoveryTime(time)}.`,
   transfer: (forecast: TransferForecast) => `Transfer: ${describeTransfer(forecast)}`,
+  standby: (standby: StandbyStatus, now: number) => `Standby: ${standby.address}, ${describeHeldData(standby, now)}.`,
   keys: 'Keys and passwords',
   noKey: 'The runbook does not require any keys or passwords.',
   sources: (sources: readonly string[]) => `Source: ${sources.join(', or ')}.`,

@@ -97,7 +97,14 @@ it('notices a listed file that a pass leaves out, or yields with another size', 
 
 it('counts and finds every file of a folder that the target has restored', async () => {
   const count = 5001;
-  const tree = new TargetTree({ id: 'a', path: 'srv', destination: '/srv', files: count, bytes: 10 * count });
+  const tree = new TargetTree({
+    id: 'a',
+    prefix: 'srv',
+    path: 'srv',
+    destination: '/srv',
+    files: count,
+    bytes: 10 * count,
+  });
   for (const { name } of letters(count)) tree.add(`f 0 0 644 10 1 ${name}`, '');
   const files = new TargetFiles(new TargetSamples(tree, undefined), () => undefined, 'unused');
   const query = (question: string): Promise<string> => queryFolder(files, question);

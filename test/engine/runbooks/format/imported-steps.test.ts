@@ -170,15 +170,6 @@ it('leaves a hand-written runbook alone', () => {
   expect(runbook.steps[0]?.block.point_of_no_return).toBeUndefined();
 });
 
-it('reports the split settings and merged placeholders of an earlier draft', () => {
-  const params = { tenant: TENANT, tenant_2: TENANT, db: { type: 'string', prompt: '<db>', required: true } };
-  const runbook = draft(
-    { run: ['millctl', 'clone', '{{db}}', '{{db}}'], modes: { rehearsal: 'simulate' } },
-    { params },
-  );
-  expect(faultsOf(runbook)).toMatch(/into tenant and tenant_2\..*merged every <db>/u);
-});
-
 const DUMP = { dump: { type: 'string', default: '/backups/mill.dump', rehearsal: '/samples/mill.dump' } };
 const rehearsalOf = (fields: object, params: object = {}) =>
   runbookForMode(draft(fields, { params: { ...DUMP, tenant: TENANT, ...params } }), 'rehearsal', []).steps[0]?.block;

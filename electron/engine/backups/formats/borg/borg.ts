@@ -154,8 +154,13 @@ function archiveReader(
     knownSize: (point) => sizes.get(keyOf(point)),
     open: async (point) => {
       const opened = await openArchive(run, home, keyOf(point), { point, program: 'borg', readSecret, checkParts });
-      const { entries } = opened.rotated;
-      const archive = { point: locate(point), id: listed?.ids.get(point.name) ?? point.name, entries };
+      const { rotated, hasChangeTimes } = opened;
+      const archive = {
+        point: locate(point),
+        id: listed?.ids.get(point.name) ?? point.name,
+        entries: rotated.entries,
+        hasChangeTimes,
+      };
       return { ...opened, forTarget: () => ({ program: 'borg', ...archive, ...run.forTarget(at) }) };
     },
   };
@@ -226,14 +231,17 @@ async function openArchive(
   home: string,
   key: string,
   rotated: Omit<RotatedSnapshot, 'entries' | 'pass'>,
-): Promise<OpenedSnapshot & { rotated: RotatedSnapshot }> {
+): Promise<OpenedSnapshot & { rotated: RotatedSnapshot; hasChangeTimes: boolean }> {
   const archive = locate(rotated.point);
-  const { entries, specials, size, loss } = await listings.of(key, () => listArchive(run.print, archive));
+  const { entries, specials, size, loss, hasChangeTimes } = await listings.of(key, () =>
+    listArchive(run.print, archive),
+  );
   const selectable = openSelectable({ run, archive, key, home, entries });
   sizes.set(key, size);
   return {
     size,
     loss,
+    hasChangeTimes,
     pass: run.passOver(archive),
     selectable,
     rotated: { ...rotated, entries, pass: selectable.pass },

@@ -14,6 +14,8 @@ export interface BorgListing {
   specials: string[];
   size: number;
   loss?: string;
+  /** With `--noctime`, Borg lists each mtime twice. */
+  hasChangeTimes: boolean;
 }
 
 /** With `--noctime`, only the compressed size shows that a file has other content under the same mtime. */
@@ -38,7 +40,7 @@ const PACKING: Packing<VersionedEntry> = {
 
 /** @throws FaultError if the archive cannot be restored safely */
 export async function listArchive(print: BorgRunner['print'], archive: string): Promise<BorgListing> {
-  const listing: BorgListing = { entries: new PackedList(PACKING), specials: [], size: 0 };
+  const listing: BorgListing = { entries: new PackedList(PACKING), specials: [], size: 0, hasChangeTimes: false };
   const links = new Set<string>();
   const add = ([source = '', details = '', path = '']: readonly string[]): void => {
     const [, letter, bytes, health, identity = '', mtime = ''] = DETAILS.exec(details) ?? [];
@@ -48,6 +50,7 @@ export async function listArchive(print: BorgRunner['print'], archive: string): 
       throw new FaultError(
         'the archive contains a path through a symlink, which could be written outside the target folder',
       );
+    listing.hasChangeTimes ||= !identity.endsWith(` ${mtime} ${mtime}`);
     const type = TYPES[letter] ?? 'special';
     if (type === 'symlink') links.add(path);
     if ('bcp'.includes(letter) && !path.includes('\n')) listing.specials.push(path);

@@ -41,13 +41,16 @@ export function createZoneFiles({ host, snapshot }: RebuildContext): Promise<voi
  * Compose only creates a volume together with a container, which needs its image. Creating the volumes here lets their
  * restores run while the images load. Compose uses a volume that exists, so one that is created here is never remote.
  */
-export async function createVolumes({ host, snapshot, system, isLive, begin, print }: RebuildContext): Promise<void> {
+export async function createVolumes(context: RebuildContext): Promise<void> {
+  const { host, snapshot, system, isLive, standby, begin, print } = context;
   const title = 'Create missing volumes';
   await begin(title);
   const { project } = projectOf(snapshot());
   const restored = Object.values(system.places ?? {}).flatMap((place) =>
     typeof place === 'object' && 'volume' in place ? [place.volume.replaceAll('{{{{', '{{')] : [],
   );
+  // A standby has the data directories.
+  if (standby !== undefined) restored.push(...snapshot().data.flatMap(({ name, files_of }) => (files_of ? name : [])));
   const wanted = volumesOf(snapshot())
     .filter(
       ({ item, is_external, remote }) => is_external || restored.includes(item) || (!isLive && remote !== undefined),

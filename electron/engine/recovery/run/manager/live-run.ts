@@ -71,6 +71,7 @@ export interface LiveRunDeps {
   offerRestorePoints: OfferRestorePoints;
   checksOf?: RunManagerDeps['checksOf'];
   rebuildRecords?: RunManagerDeps['rebuildRecords'];
+  standbys?: RunManagerDeps['standbys'];
   /** Called after the end of the run is journaled. */
   ended(): void;
 }
@@ -157,6 +158,10 @@ export class LiveRun implements StepExecutorContext {
 
   rebuildRecords(runbook: string): ReturnType<StepExecutorContext['rebuildRecords']> {
     return this.#deps.rebuildRecords?.({ run: this.id, runbook, by: this.runState.operator?.name ?? '' }) ?? null;
+  }
+
+  get standbys(): RunManagerDeps['standbys'] {
+    return this.#deps.standbys;
   }
 
   get runDir(): string {

@@ -19,6 +19,8 @@ import type { RecoverySizes } from '../../../rebuild/restored-sizes.ts';
 import type { RunIndex } from './run-index.ts';
 import type { RunManagerDeps } from './run-manager-deps.ts';
 import { sizesOfRun } from './run-sizes.ts';
+import { targetsStandby } from '../../../runbooks/system-file/standby-of.ts';
+import { withExposedParams } from '../../prepare/open-values.ts';
 
 interface EstimateRequest extends RouteChoice {
   mode: Mode;
@@ -79,10 +81,14 @@ export class RunEstimates {
   }
 
   /** A missing estimate must not prevent a recovery. */
-  expectDurations(runbook: Runbook, request: EstimateRequest): Record<string, number> {
+  expectDurations(
+    runbook: Runbook,
+    request: EstimateRequest & { params?: Record<string, string> | undefined },
+  ): Record<string, number> {
     if (request.mode === 'tabletop') return this.measuredDurations();
     const rehearsed = attempt(() => this.rehearsedTimes(runbook));
-    const hasUpload = rehearsed !== null && request.mode === 'live' && request.withoutUpload !== true;
+    const isFailover = targetsStandby(withExposedParams(runbook).system?.definition, request.params ?? {});
+    const hasUpload = rehearsed !== null && request.mode === 'live' && request.withoutUpload !== true && !isFailover;
     const upload = hasUpload ? attempt(() => this.uploadOf(runbook, request)) : null;
     return expectDurations(runbook, this.measuredDurations(), rehearsed, (upload?.seconds ?? 0) * 1000);
   }

@@ -14,6 +14,7 @@ import type { CheckPlan } from '../../../checks/readiness/plan-checks.ts';
 import type { RunToRestore } from '../../point-selection/restore-point-uses.ts';
 import type { RestorePointListings, RestorePointOffer } from '../../point-selection/offer-restore-points.ts';
 import type { RebuildRecords } from '../../../rebuild/context.ts';
+import type { StandbyRecords } from '../steps/standby/standby-records.ts';
 
 type Params = Readonly<Record<string, string>>;
 
@@ -64,6 +65,8 @@ export interface RunManagerDeps {
   stock?: () => readonly Inject[];
   /** If omitted, a rebuild raises no action items and leaves the system file unchanged. */
   rebuildRecords?: (of: { run: string; runbook: string; by: string }) => RebuildRecords;
+  /** Only needed for a system with a standby. */
+  standbys?: StandbyRecords;
   /** Prevents the laptop from sleeping during a run. Takes the run ID and returns a release function. */
   inhibitSleep?: (run: string) => () => void;
 }

@@ -78,6 +78,13 @@ export function observeRestore(
   };
 }
 
+export const readMeasurement = (context: RunContext, step: string): Buffer | null =>
+  attempt(() => readFileSync(fileOf(context, step)));
+
+/** Adopts what another run has measured in the same backup. */
+export const writeMeasurement = (context: RunContext, step: string, measured: Buffer): void =>
+  writeFileDurably(fileOf(context, step), measured);
+
 export function readRestores(
   context: RunContext,
   scope: string,

@@ -50,6 +50,8 @@ import { findDatabaseHost } from './database-host.ts';
 import { summarizeLosses } from '../../point-selection/point-findings.ts';
 import { recordCaveats } from './record-findings.ts';
 import type { Restored } from '../../../restore/step/routes/route.ts';
+import { findHeldStep } from './standby/standby-of-run.ts';
+import { timeOfData } from '../../../../contract/restore-points.ts';
 
 /**
  * Plaintext data is removed after each attempt, regardless of the outcome.
@@ -73,7 +75,7 @@ export async function withStagingFolder(
   });
 }
 
-interface Staging {
+export interface Staging {
   attempt: number;
   folder: string;
   print(text: string): void;
@@ -248,6 +250,9 @@ export async function findRestorePointOfRun(
 ): Promise<number | null> {
   const written = leadingRestore(runbookOf(context.runState.plan, step.plan.scope).steps);
   if (written === undefined) return null;
+  const leading = context.runState.order.find(({ plan }) => stageRequestOf(plan.block)?.prefix === written.prefix);
+  const held = leading && (await findHeldStep(context, leading));
+  if (held != null) return timeOfData(held.point);
   const order = fillOrder(context, step, { ...written, was_occupied: undefined, new_ids: undefined });
   const offered = await findOfferedTime(context, order, signal);
   if (offered !== null) return offered;
@@ -273,7 +278,7 @@ async function findOfferedTime(context: RunContext, order: StageRequest, signal:
  * All attempts and runs of a system's step load under the same name, so each resumes or removes what the previous one
  * has left. The name for the retained old data is never reused.
  */
-function namesOfAttempt(context: RunContext, { plan }: StepState, { into, target }: StageRequest): StageFacts {
+export function namesOfAttempt(context: RunContext, { plan }: StepState, { into, target }: StageRequest): StageFacts {
   const { system } = runbookOf(context.runState.plan, plan.scope).front;
   const ofStep = hash('sha256', `${system}/${plan.path}`).slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');

@@ -22,12 +22,13 @@ import { type EngineWork, KubeTarget, NO_CLUSTER } from '../../../../contract/en
 import { actionsOf } from '../../../../contract/step.ts';
 import type { Snapshot } from '../../../../contract/snapshot.ts';
 import { escapeTemplate } from '../../../base/shell/template.ts';
-import type { RebuildContext } from '../../../rebuild/context.ts';
+import type { RebuildContext, RunStandby } from '../../../rebuild/context.ts';
 import { toCommandResult, type RebuildCommand, type CommandResult, Host } from '../../../rebuild/host.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
 import { ResolvedTargets } from '../../../runbooks/system-file/resolved-targets.ts';
 import type { ResolvedTarget } from '../../../runbooks/system-file/targets/target-behaviour.ts';
 import { fillArgv } from './programs.ts';
+import { standbyOfRun } from './standby/standby-of-run.ts';
 
 /** How the commands and the output of a rebuild reach the run. */
 export interface RebuildChannel extends Pick<RebuildContext, 'begin' | 'capture' | 'waitForOthers' | 'startRestores'> {
@@ -107,6 +108,7 @@ export async function createRebuildContext(
     },
     records: isLive ? context.rebuildRecords(runbook.front.id) : null,
     comparing: comparisonOfRun(context, step, values),
+    standby: await createStandby(context, execution),
     clients: clientsOfRun(context, execution),
     serving: { dataDir, nodePath, clock, journal, incident: context.runState.created.incident?.id ?? null },
     mask,
@@ -114,6 +116,14 @@ export async function createRebuildContext(
     print: (line) => channel.print(`${mask(line)}\n`),
   };
   return rebuild;
+}
+
+async function createStandby(context: RunContext, { step }: StepExecution): Promise<RunStandby | undefined> {
+  const standby = standbyOfRun(context, step);
+  if (standby === undefined) return undefined;
+  const { Refresh } = await import('./standby/refresh.ts');
+  const { Failover } = await import('./standby/failover.ts');
+  return standby.isRefresh ? new Refresh(context, standby.folder) : new Failover(context, standby);
 }
 
 function placeCommand(targets: ResolvedTargets, place: ResolvedTarget, command: RebuildCommand): RebuildCommand {

@@ -25,6 +25,7 @@ import { fillArgv, showStages } from './programs.ts';
 import { discardOutput } from './run-helper.ts';
 import { exclusiveName, hostWaitOf, patienceOf } from './ssh-problems.ts';
 import { withScript } from './step-receiver.ts';
+import { standbyOfRun } from './standby/standby-of-run.ts';
 
 interface HeadStart {
   /** Resolves when the target's program runs, or will not. A relay continues beyond the step. */
@@ -35,6 +36,8 @@ interface HeadStart {
 export async function restoreDuringSoftware(runner: RowRunner, rows: readonly RowStep[]): Promise<ResultData> {
   const { context, execution, print } = runner;
   if (execution.step.plan.block.at?.verb !== 'load-images') return runner.runAll(rows);
+  // A failover may need no store, and otherwise only fetches the changes.
+  if (standbyOfRun(context, execution.step)?.isRefresh === false) return runner.runAll(rows);
   const mayStart = Promise.withResolvers<boolean>();
   const starts = listFirstRestores(context, execution.step).map((step) => begin(runner, step, mayStart.promise));
   const stop = (): Promise<unknown> => Promise.all(starts.map((one) => one.stop()));

@@ -4,7 +4,13 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { LACKS, MAX_PARALLEL_RESTORES, PHYSICAL_FORM, type StageRequest } from '../../../../contract/stage-request.ts';
+import {
+  LACKS,
+  MAX_PARALLEL_RESTORES,
+  PHYSICAL_FORM,
+  type StageRequest,
+  STANDBY_FORM,
+} from '../../../../contract/stage-request.ts';
 import type { CheckVerdict } from '../../../backups/core/outcome.ts';
 import { readChunks } from '../../../base/files/file-access.ts';
 import { SentStream } from '../../../base/tool/sent-stream.ts';
@@ -22,6 +28,7 @@ import { ConnectionLost } from './ssh-problems.ts';
 import { captureFacts, StepReceiver, type TargetFailure } from './step-receiver.ts';
 import { targetPolicyOf } from './target-policy.ts';
 import type { Restored } from '../../../restore/step/routes/route.ts';
+import { stageFromStandby } from './standby/open-held.ts';
 
 const UNCHANGED = 'The live data is unchanged.';
 const DISK_FULL = /No space left on device|quota exceeded|Wrote only \d+ of \d+ bytes/iu;
@@ -78,9 +85,9 @@ async function runActions(restore: Restore, first: RowStep): Promise<ResultData>
   const { runner, request, receiver } = restore;
   const staged = await runner.perform(first, () => stage(restore));
   if (receiver.failure !== null) return explainTargetFailure(restore, receiver.failure);
-  // The target has swapped in its whole data directory, so there is no dump to load.
-  const isPhysical = staged.captures[`${request.prefix}_form`] === PHYSICAL_FORM;
-  return staged.ok && !isPhysical ? swap(restore) : staged;
+  // The target has swapped in a whole data directory or the standby's data, so there is nothing to load.
+  const isInPlace = [PHYSICAL_FORM, STANDBY_FORM].includes(staged.captures[`${request.prefix}_form`] ?? '');
+  return staged.ok && !isInPlace ? swap(restore) : staged;
 }
 
 /** Opens, restores and verifies the backup. Meanwhile, the receiver runs the actions that take its data. */
@@ -91,9 +98,8 @@ async function stage(restore: Restore): Promise<ResultData> {
   const staging = { attempt, folder, print, receiverFor: receiver.forReader.bind(receiver) };
   let verified: Restored;
   try {
-    const backup = await openBackup(context, { ...execution, signal }, request, staging);
-    const restored = await backup.restore();
-    verified = await backup.verify(restored);
+    const held = await stageFromStandby(context, execution.step, request, staging);
+    verified = held ?? (await stageFromBackup(context, { ...execution, signal }, request, staging));
   } catch (thrown) {
     if (receiver.failure !== null) return resultOf(restore, { ok: false });
     await receiver.reset();
@@ -106,6 +112,12 @@ async function stage(restore: Restore): Promise<ResultData> {
   const facts = { ...receiver.opened?.facts, ...verified.facts };
   const lacks = { [`${request.prefix}_${LACKS}`]: verified.loss ?? '' };
   return resultOf(restore, { captures: { ...captureFacts(context, request, facts), ...lacks } });
+}
+
+async function stageFromBackup(...step: Parameters<typeof openBackup>): Promise<Restored> {
+  const backup = await openBackup(...step);
+  const restored = await backup.restore();
+  return backup.verify(restored);
 }
 
 /** Runs the remaining actions. The gate holds the first that changes live data until all backups are verified. */

@@ -15,6 +15,7 @@ import type { RunTool } from '../../../base/tool/tool.ts';
 import type { TemplateVariables } from '../rules/template-variables.ts';
 import type { CheckResult } from '../../../../contract/readiness.ts';
 import type { RebuildRecords } from '../../../rebuild/context.ts';
+import type { StandbyRecords } from './standby/standby-records.ts';
 
 export interface RunContext {
   readonly id: string;
@@ -38,6 +39,7 @@ export interface RunContext {
   checksOf(runbook: string): readonly CheckResult[];
   /** Returns null if there is no data folder to record a rebuild in. */
   rebuildRecords(runbook: string): RebuildRecords | null;
+  readonly standbys?: StandbyRecords | undefined;
   /** The conductor of an incident sets it. */
   findAwaitedSystems?: FindAwaitedSystems;
   company?: Company;

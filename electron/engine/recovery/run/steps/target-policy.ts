@@ -14,6 +14,7 @@ import { listNeighbourRequests } from './joint-reads.ts';
 import { entersLocalSandbox, reachesHost } from './reaches-host.ts';
 import type { RunContext } from './run-context.ts';
 import { readValue } from '../../../runbooks/system-file/rebuild/rebuild-values.ts';
+import { standbyOfRun } from './standby/standby-of-run.ts';
 
 /** Returns undefined unless the step restores a folder of an SSH host, or a dump that can be loaded on one. */
 export function targetPolicyOf(context: RunContext, step: StepState, request: StageRequest): TargetPolicy | undefined {
@@ -24,8 +25,11 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
   const host = nameHost(context, step);
   if (host === null) return undefined;
   const isLive = runState.mode === 'live';
-  // A sandbox on this laptop has no network, so nothing leaves the laptop.
-  const isTrusted = entersLocalSandbox(request.shell ?? []) || runState.created.fetch_on_target === true;
+  const standby = standbyOfRun(context, step);
+  const isRefresh = standby?.isRefresh === true;
+  // A sandbox on this laptop has no network, so nothing leaves the laptop. Setting a standby is the consent for it.
+  const isTrusted =
+    standby !== undefined || entersLocalSandbox(request.shell ?? []) || runState.created.fetch_on_target === true;
   return {
     name: JSON.stringify([context.id, scope, request.name, host]),
     workName: hash('sha256', JSON.stringify([front.system, request.name, host])).slice(0, 12),
@@ -36,8 +40,9 @@ export function targetPolicyOf(context: RunContext, step: StepState, request: St
     isLive,
     // This reads the audit log, and only the step that starts the program needs it.
     get isAttack() {
-      return isLive && context.rebuildRecords(front.id)?.isAttack() === true;
+      return isRefresh || (isLive && context.rebuildRecords(front.id)?.isAttack() === true);
     },
+    standby: request.into === 'folder' ? standby : undefined,
     mayRead: isTrusted || (isLive && request.was_occupied !== undefined),
     mayReceive: async (secret) => isTrusted || (isLive && (await isInstalledThere(context, step, secret))),
   };

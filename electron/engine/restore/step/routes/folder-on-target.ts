@@ -14,7 +14,7 @@ import type { JointRead } from '../../../backups/core/joint-read.ts';
 import type { RepositorySource, TargetPolicy } from '../../../backups/core/repository-source.ts';
 import { type InspectedFolder, inspectFolders } from '../../../backups/target-restore/inspect-folders.ts';
 import { indexListing, type ListingIndex } from '../../../backups/target-restore/listing-index.ts';
-import { type BackupFolder, requireConsent, takeTurn } from '../../../backups/target-restore/restore-folders.ts';
+import { requireConsent, takeTurn } from '../../../backups/target-restore/restore-folders.ts';
 import { TargetCommands, TargetUnable } from '../../../backups/target-restore/target-commands.ts';
 import { TargetFiles } from '../../../backups/target-restore/target-files.ts';
 import type { FetchedFolder } from '../../staging/file-delivery.ts';
@@ -34,11 +34,13 @@ import { CAPABILITY_ATTRIBUTE } from '../../../base/files/attribute-rules.ts';
 import { toDisplayName } from '../../../backups/contents/count-tables.ts';
 import type { FileOwner } from '../../../backups/core/restored-files.ts';
 import type { TargetEntry, TargetTree } from '../../../backups/target-restore/target-tree.ts';
-import { translateAcls } from '../../../backups/target-restore/translate-acls.ts';
+import { translateAcls } from '../../../backups/target-restore/translate-ids.ts';
 import type { ListedPath } from '../../../backups/transfer/file-listing.ts';
 import { parseIdMap } from '../../staging/id-map.ts';
 import type { PreparedInput } from '../../staging/prepared-input.ts';
 import { type NewOwner, TargetShell } from '../target-shell.ts';
+import { discardHeld, saveListing } from '../../../backups/target-restore/standby/fetch-changes.ts';
+import type { BackupFolder } from '../../../backups/target-restore/folder-restore.ts';
 
 interface StepOnTarget {
   rules: FolderRules;
@@ -71,7 +73,7 @@ async function restoreAndInspect(
   step: StepOnTarget,
   context: BackupContext,
 ): Promise<FetchedFolder> {
-  const { rules, policy, receiver } = step;
+  const { rules, policy } = step;
   const own = selectOwnFolder(source, rules);
   const inspected = await takeTurn(policy.name, () => claimFolder(source, own, step, context), context.signal);
   // Each name of the file would translate its ids again.
@@ -81,7 +83,7 @@ async function restoreAndInspect(
   }
   const listOmitted = createOmittedLister(source, own, rules.request.backup.holds ?? []);
   const files = new TargetFiles(inspected.samples, listOmitted, createTemporaryFolder(context.scratchDir));
-  const finish = () => arrangeRestored(inspected, indexListing(source), rules, receiver);
+  const finish = () => arrangeRestored(inspected, source, step);
   return { files, delivered: { paths: [own.path], finish }, describe: () => describeRestore(source, inspected, files) };
 }
 
@@ -162,11 +164,12 @@ function listChangedIds({ new_ids: ids }: StageRequest): string[] {
 /** Call this once the backup has been verified. Until then, the files stay in the private work folder. */
 async function arrangeRestored(
   { outcome, samples: { tree } }: InspectedFolder,
-  index: ListingIndex,
-  rules: FolderRules,
-  receiver: DataReceiver,
+  source: RepositorySource,
+  step: StepOnTarget,
 ): Promise<PreparedInput> {
-  const { id, path: top } = tree.folder;
+  const { rules, receiver, policy } = step;
+  const { id, prefix, path: top } = tree.folder;
+  const index = indexListing(source);
   const createRule = prepareOwnerRule(tree, index, rules);
   const rule = createRule();
   const totals = new ContentTotals({ top, names: null });
@@ -182,11 +185,16 @@ async function arrangeRestored(
   // Another attempt must not find the changed owners, and translate them again.
   const name = hasChanges ? `${id}.changed` : id;
   const shell = new TargetShell(receiver, `${outcome.work}/ready`, id);
+  // The new owners would also reach the standby's own names of these files.
+  if (hasChanges && policy.standby?.next === null) await shell.run(discardHeld(`${policy.standby.held}/${prefix}`));
   if (hasChanges) await shell.setOwners(listChanges(tree, index, createRule()), name);
   const restored = `${shell.staging}/${name}`;
   if (changesAcls) await shell.run(translateAcls(restored, rules.request.new_ids));
   const facts = { ...input.facts, attributes: String(tree.hasAttributes), restored };
   await receiver.open(facts);
+  const isExact = !hasChanges && ['backup', 'production'].includes(facts.owners ?? '');
+  if (isExact && policy.standby?.next != null)
+    await shell.run(saveListing(`${policy.standby.next}/${prefix}`, source, top));
   const lost = outcome.hasLostAttributes ? [LOST_ATTRIBUTES] : [];
   return { facts, notes: [...input.notes, ...describeRemoved(tree), ...lost] };
 }

@@ -33,6 +33,7 @@ export const REBUILD_BUDGETS: Readonly<Record<RebuildVerb, string>> = {
   'client-checks': '2m',
   'switch-dns': '2m',
   'update-system-file': '30s',
+  'keep-standby': '5m',
 };
 
 /** @throws TargetError if the system has no snapshots. */

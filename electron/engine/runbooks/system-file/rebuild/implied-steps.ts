@@ -6,9 +6,10 @@ import { CUTOVER_STEP } from '../../../../contract/cutover.ts';
 import { listClientChecks } from '../../../../contract/health-checks.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
+import { standbyOf } from '../../../../contract/standby.ts';
 
 /** In the order in which they are inserted. */
-export const IMPLIED_VERBS = ['compare', 'client-checks', 'provision', 'switch-dns'] as const;
+export const IMPLIED_VERBS = ['compare', 'client-checks', 'provision', 'switch-dns', 'keep-standby'] as const;
 export type ImpliedVerb = (typeof IMPLIED_VERBS)[number];
 
 interface ImpliedStep {
@@ -60,6 +61,13 @@ function findScriptStep(
   return { id, neighbour: cutover, needs: [cutover.id], next: main[main.indexOf(cutover) + 1] };
 }
 
+function findStandbyStep(main: readonly Step[], system: SystemFile): ImpliedStep | null {
+  const last = main.at(-1);
+  if (standbyOf(system) === null || last === undefined) return null;
+  const needs = main.filter(({ id }) => !main.some((step) => step.needs.includes(id))).map(({ id }) => id);
+  return { id: 'keep-standby', neighbour: last, needs, next: undefined };
+}
+
 /** Returns null if the runbook lists the step, does not need it, or does not start a system. */
 export function findImpliedStep(
   verb: ImpliedVerb,
@@ -71,6 +79,7 @@ export function findImpliedStep(
   const verbs = main.map(({ block }) => block.at?.verb);
   if (verbs.includes(verb) || !verbs.includes('check-target')) return null;
   if (verb === 'provision' || verb === 'switch-dns') return findScriptStep(verb, main, system);
+  if (verb === 'keep-standby') return findStandbyStep(main, system);
   const rule = RULES[verb];
   if (!rule.isWanted(system)) return null;
   const last = verbs.findLastIndex((one) => rule.follows.includes(one));

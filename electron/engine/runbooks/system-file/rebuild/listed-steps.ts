@@ -67,6 +67,7 @@ const STANDARD_STEPS: Readonly<Record<StandardStep, TitledStep>> = {
   },
   'switch-dns': { ...automated('switch-dns', 'Switch DNS'), restores_service: true },
   'update-system-file': automated('update-system-file', 'Point the system file at the new site', { when: LIVE }),
+  'keep-standby': { ...automated('keep-standby', 'Keep the restored data on the standby'), modes: { live: 'skip' } },
 };
 
 export function expandListed(item: ListedStep): TitledStep {

@@ -32,9 +32,8 @@ export function moveEndOfRecovery(steps: readonly Step[]): void {
   for (const { id, block } of steps) if (id === CUTOVER_STEP) delete block.restores_service;
 }
 
-/** A live recovery provisions before it plans its runs. */
-export function withoutProvisioning(runbook: Runbook): Runbook {
-  const ids = runbook.steps.filter(({ block }) => block.at?.verb === 'provision').map(({ id }) => id);
+export function withoutVerb(runbook: Runbook, verb: RebuildVerb): Runbook {
+  const ids = runbook.steps.filter(({ block }) => block.at?.verb === verb).map(({ id }) => id);
   if (ids.length === 0) return runbook;
   const isKept = (id: string): boolean => !ids.includes(id);
   const steps = runbook.steps.filter(({ id }) => isKept(id));

@@ -58,6 +58,7 @@ const TEXTS: Readonly<Record<EngineVerb, Pick<StepAction, 'title' | 'by_hand'>>>
     by_hand: "On a client that uses the new site's DNS, do what each check describes, and run each script.",
   },
   'update-system-file': { title: 'Save the new address in the system file' },
+  'keep-standby': { title: 'Switch the standby to the restored data' },
 };
 
 /** A changed parameter repeats the steps that read it, and all that follow them. */

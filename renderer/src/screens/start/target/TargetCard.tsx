@@ -72,6 +72,7 @@ function SiteCell({ site, systems, ...props }: TargetProps & { site: string; sys
   const { plan, draft, onChange } = props;
   const takesAddress = systems.some((one) => one.takesAddress);
   const isNew = systems.some((one) => one.isNew);
+  const standby = systems[0]?.standby;
   const isKnown = plan.outlook.systems.some((one) => one.site === site);
   const isOneOfMany =
     systems.some((one) => one.hasChoice) && plan.systems.some((one) => one.site !== site && one.hasChoice);
@@ -105,6 +106,13 @@ function SiteCell({ site, systems, ...props }: TargetProps & { site: string; sys
           </button>
         )}
       </div>
+      {takesAddress && standby !== undefined && (
+        <CheckField
+          label={SERVER.toStandby}
+          value={field.address === standby}
+          onChange={(isOn) => field.onChange(isOn ? standby : '')}
+        />
+      )}
     </td>
   );
 }

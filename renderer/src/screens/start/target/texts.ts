@@ -16,6 +16,7 @@ export const SERVER = {
   address: (site: string) => `SSH address of the server that replaces ${site}`,
   placeholder: 'root@new.example.com',
   invalid: 'Use USER@HOST or ssh://USER@HOST:PORT.',
+  toStandby: 'Use the standby',
   replaces: (site: string) => `Replaces ${site}`,
   keep: 'Use original',
   replace: 'Replace',

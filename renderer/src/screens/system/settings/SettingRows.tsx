@@ -13,7 +13,7 @@ import { ContactsForm, contactsIn } from './ContactsDialog.tsx';
 import { SandboxDialog } from './SandboxDialog.tsx';
 import { ListForm, MasterKeyForm, SandboxClusterForm, TextsForm, type TextSetting } from './SettingForms.tsx';
 import { type Form, SettingRow } from './SettingRow.tsx';
-import { BACKUPS, DEPENDENCIES, EDIT, ROWS, SANDBOX, VALUES } from './texts.ts';
+import { BACKUPS, DEPENDENCIES, EDIT, ROWS, SANDBOX, STANDBY, VALUES } from './texts.ts';
 
 interface Props {
   view: SystemView;
@@ -208,6 +208,12 @@ export function SandboxRow({ view: { sandbox_server: server = null }, settings: 
       forms={editWith(form)}
     />
   );
+}
+
+export function StandbyRow({ view: { row } }: Pick<Props, 'view'>) {
+  const address = row.standby?.address ?? null;
+  const form: Form = (props) => <SandboxDialog {...props} isStandby current={address} />;
+  return <SettingRow name={ROWS.standby} lines={[address]} empty={STANDBY.none} forms={editWith(form)} />;
 }
 
 export function ContactsRow({ view: { contacts, notify } }: Pick<Props, 'view'>) {

@@ -20,6 +20,7 @@ import {
   PausedRow,
   ReasonRows,
   SandboxRow,
+  StandbyRow,
   TargetsRow,
 } from './SettingRows.tsx';
 import './settings.css';
@@ -85,7 +86,8 @@ export function SettingsTab({ view, systems, fix, onChanged }: Props) {
             {source !== null && <ScriptRows row={view.row} systems={systems} settings={settings} />}
             {source !== null && <PausedRow settings={settings} />}
             <ReasonRows view={view} settings={settings} />
-            {source !== null && <SandboxRow view={view} settings={settings} />}
+            {source !== null && view.row.standby === undefined && <SandboxRow view={view} settings={settings} />}
+            {view.can_have_standby === true && <StandbyRow view={view} />}
           </>
         )}
         <ContactsRow view={view} />

@@ -26,6 +26,7 @@ export const ROWS = {
   exclude: 'Exclusions',
   not_needed: 'Prerequisites not needed',
   sandbox: 'Sandbox',
+  standby: 'Standby',
   contacts: 'Contacts',
   remove: 'Remove system',
 };
@@ -220,6 +221,17 @@ export const SANDBOX = {
   save: 'Test and save',
   remove: 'Use this laptop',
   trust: 'Accept host key',
+};
+
+export const STANDBY = {
+  none: 'None. A recovery restores all data onto an empty server.',
+  title: 'Standby',
+  address: { label: 'SSH address', placeholder: 'root@standby.example.com' },
+  hint: (isSet: boolean) =>
+    isSet
+      ? 'To remove the standby and its data, clear the field.'
+      : 'An empty server of production’s release. It serves the whole server, with its containers.',
+  remove: 'Remove standby and data',
 };
 
 export const EDIT = {

@@ -3,13 +3,13 @@ import type { StageRequest } from '../../../contract/stage-request.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import type { ReceiverCommand } from '../core/data-receiver.ts';
 
-const TRANSLATE_ACLS = scriptFile(new URL('./translate-acls.pl', import.meta.url));
+export const TRANSLATE_IDS = scriptFile(new URL('./translate-ids.pl', import.meta.url));
 
 /** It must run only once on a folder. */
 export function translateAcls(folder: string, ids: StageRequest['new_ids']): ReceiverCommand {
   return {
     title: 'Translate the ids in the ACLs',
     script: 'program=$1; shift; exec perl -e "$program" -- "$(uname -m)" "$@"',
-    args: [TRANSLATE_ACLS, folder, ids?.users ?? '', ids?.groups ?? ''],
+    args: [TRANSLATE_IDS, folder, ids?.users ?? '', ids?.groups ?? ''],
   };
 }

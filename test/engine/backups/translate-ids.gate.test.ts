@@ -5,7 +5,7 @@ import { machine, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { TargetTree } from '../../../electron/engine/backups/target-restore/target-tree.ts';
-import { translateAcls } from '../../../electron/engine/backups/target-restore/translate-acls.ts';
+import { translateAcls } from '../../../electron/engine/backups/target-restore/translate-ids.ts';
 import { ROOT } from '../../../scripts/places.mjs';
 import { createAttributedFolder, listAttributes } from '../../support/file-attributes.ts';
 
@@ -20,7 +20,14 @@ it('lists the ids in the ACL of a file with several names', () => {
   createAttributedFolder(join(folder, 'share'));
   const listLinkedIds = (): string[] => {
     const listing = execFileSync('perl', [LIST_TREE, machine(), '', 'share'], { cwd: folder, encoding: 'latin1' });
-    const tree = new TargetTree({ id: 'share', path: 'share', destination: '/share', files: 0, bytes: 0 });
+    const tree = new TargetTree({
+      id: 'share',
+      prefix: 'share',
+      path: 'share',
+      destination: '/share',
+      files: 0,
+      bytes: 0,
+    });
     for (const [, record = '', detail = ''] of listing.matchAll(/(.*?)\0(.*?)\0/gsu)) tree.add(record, detail);
     return [...tree.linkedIds];
   };
