@@ -11,7 +11,7 @@ import { scriptFile } from '../base/shell/script-file.ts';
 import { lastWords } from '../base/tool/last-words.ts';
 import { LOCAL_RESOLVER } from './scripts/host-scripts.ts';
 import { runOnLaptop } from './sandbox-server.ts';
-import type { SiteNetwork, Network } from './site-network.ts';
+import { type Network, SiteNetwork } from './site-network.ts';
 
 export interface PlannedHost extends HostIdentity {
   guests: Guest[];
@@ -41,6 +41,7 @@ export class HostGroup {
   readonly #plans: readonly PlannedHost[];
   readonly #clientAddress: string | undefined;
   readonly #others: OtherMachines | undefined;
+  readonly #site: SiteNetwork;
   readonly #running: ThrowawayHost[] = [];
   /** Each system's host, or what the machine lacks for it. */
   readonly #places = new Map<string, GuestHost | string>();
@@ -52,6 +53,7 @@ export class HostGroup {
   /** @param clientAddress Set if a client must be able to reach the hosts. */
   constructor(machine: Machine, plans: readonly PlannedHost[], clientAddress?: string, others?: OtherMachines) {
     this.#others = others;
+    this.#site = others?.network ?? new SiteNetwork();
     this.#machine = machine;
     this.#plans = plans;
     this.#clientAddress = clientAddress;
@@ -73,7 +75,7 @@ export class HostGroup {
   /** @throws EngineError if anything is left. */
   async stop(): Promise<void> {
     await Promise.allSettled([this.#start]);
-    const removals = this.#running.splice(0).map((host) => host.stop());
+    const removals = [this.#site.close(), ...this.#running.splice(0).map((host) => host.stop())];
     await Promise.allSettled(removals);
     await Promise.all(removals);
   }
@@ -90,8 +92,10 @@ export class HostGroup {
     try {
       const network = await this.#machine.start({ kind: 'network', mounts: [] });
       this.#running.push(network);
-      const own = { machine: this.#machine, host: network };
-      const centre = (await this.#others?.network.join(own)) ?? own;
+      // A standby is an empty server, so it lacks the programs of the health checks.
+      const isStandby = this.#plans.some(({ guests }) => guests.some(({ is_standby }) => is_standby));
+      if (isStandby && this.#clientAddress !== undefined) await this.#site.includeLaptop(this.#machine.laptop);
+      const centre = await this.#site.join({ machine: this.#machine, host: network });
       if (this.#clientAddress !== undefined) {
         await connectClient(centre, this.#clientAddress, this.#listHosts());
         this.#clientNetwork = centre;

@@ -2,7 +2,8 @@
 import type { Duplex } from 'node:stream';
 import { scriptFile } from '../base/shell/script-file.ts';
 import { startRelay } from './connect-to-host.ts';
-import type { Machine } from './machine.ts';
+import { Machine } from './machine.ts';
+import type { Laptop } from './sandbox-server.ts';
 import { MissingPrerequisiteError, type ThrowawayHost } from './throwaway-host.ts';
 
 const TRUNK = scriptFile(new URL('./scripts/trunk.pl', import.meta.url));
@@ -17,6 +18,18 @@ export class SiteNetwork {
   readonly #trunks: Duplex[] = [];
   #centre: Network | undefined;
   #count = 0;
+  #onLaptop: Promise<ThrowawayHost | null> | undefined;
+
+  /** Makes this laptop the centre, if it can hold a private network. */
+  async includeLaptop(laptop: Laptop): Promise<void> {
+    const machine = new Machine(undefined, laptop);
+    this.#onLaptop ??= machine.start({ kind: 'network', mounts: [] }).catch((thrown: unknown) => {
+      if (thrown instanceof MissingPrerequisiteError) return null;
+      throw thrown;
+    });
+    const host = await this.#onLaptop;
+    if (host !== null) this.#centre ??= { machine, host };
+  }
 
   /**
    * Returns the centre.
@@ -33,8 +46,11 @@ export class SiteNetwork {
     return centre;
   }
 
-  close(): void {
+  async close(): Promise<void> {
     for (const trunk of this.#trunks.splice(0)) trunk.destroy();
+    const onLaptop = this.#onLaptop;
+    this.#onLaptop = undefined;
+    await (await onLaptop)?.stop();
   }
 
   async #openTrunk({ machine, host }: Network, name: string): Promise<Duplex> {

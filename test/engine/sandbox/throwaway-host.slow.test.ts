@@ -213,7 +213,6 @@ it('connects the hosts on three machines through the laptop, and to nothing else
     return (script: string) => server.run(`cd /; sh ${path}/enter -- bash -ec ${quote(script)} | cat`);
   });
   const [, ledger, shop] = await Promise.all(starts);
-  onTestFinished(() => network.close());
   const sendMuch = TELL_PEER.replace('close $client', 'print $client "x" x 20e6; close $client');
   await ledger?.(`perl -MIO::Socket -e ${quote(sendMuch)} </dev/null >/dev/null 2>&1`);
   const outside = `(: </dev/tcp/${lab.address}/${MAIL_PORT}) 2>/dev/null || echo cut off`;

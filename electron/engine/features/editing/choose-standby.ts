@@ -6,7 +6,7 @@ import type { SandboxChoice } from '../../../contract/sandbox-choice.ts';
 import { STANDBY_FOLDER, standbyOf } from '../../../contract/standby.ts';
 import type { TargetOf } from '../../../contract/system.ts';
 import { sum } from '../../../contract/sum.ts';
-import { formatBytes, systemName } from '../../../contract/wording.ts';
+import { formatBytes, systemName, toSentence } from '../../../contract/wording.ts';
 import { scriptFile } from '../../base/shell/script-file.ts';
 import { lastWords } from '../../base/tool/last-words.ts';
 import { BaselineStore } from '../../comparison/store.ts';
@@ -81,7 +81,7 @@ async function createStandby(folder: DataFolder, systems: HostedSystems, server:
     if (earlier === null) await requireFit(folder, systems, host, address);
     for (const system of all.map(nameOf))
       recordStandbyEvent(folder.journal, { type: 'standby.set', data: { system, address, by } });
-    await runOn(host, CLAIM, own);
+    await runOn(host, CLAIM, own, 'Use another server.');
   });
 }
 
@@ -119,13 +119,12 @@ async function eraseStandby(folder: DataFolder, { own, all }: HostedSystems, by:
   const address = addressOfStandby(definition) ?? '';
   for (const system of all.map(nameOf))
     recordStandbyEvent(folder.journal, { type: 'standby.removed', data: { system, address, by } });
-  await runOn(new SandboxServer(loginCommandOf(server), folder.runs.sandboxAccess()), ERASE, own);
+  const host = new SandboxServer(loginCommandOf(server), folder.runs.sandboxAccess());
+  await runOn(host, ERASE, own, 'If it is gone for good, delete the field rehearsal from the system files.');
 }
 
-async function runOn(host: SandboxServer, script: string, own: OwnEntry): Promise<void> {
+async function runOn(host: SandboxServer, script: string, own: OwnEntry, hint: string): Promise<void> {
   const { ok, reason, stderr } = await host.ask('-c', script, 'sh', STANDBY_FOLDER, nameOf(own));
   if (ok) return;
-  throw new EngineError('refused', `${host.name}: ${lastWords(stderr.text) || reason}`, {
-    hint: 'If a standby is gone for good, delete the field rehearsal from its system files.',
-  });
+  throw new EngineError('refused', `${host.name}: ${toSentence(lastWords(stderr.text) || (reason ?? ''))}`, { hint });
 }

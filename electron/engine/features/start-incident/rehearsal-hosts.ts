@@ -41,7 +41,6 @@ export class RehearsalHosts {
   readonly #groups = new Map<string, HostGroup>();
   readonly #lacking = new Map<string, string>();
   readonly #namespaces: NamespaceGroup;
-  readonly #network = new SiteNetwork();
   readonly #isSpread: boolean;
   readonly #holders = new Set<symbol>();
   readonly #runs: string[] = [];
@@ -73,10 +72,11 @@ export class RehearsalHosts {
       all.flatMap(({ addresses }) => addresses),
     );
     const machines = [...Map.groupBy(site, machineKeyOf).values()];
+    const network = new SiteNetwork();
     for (const own of machines) {
       const split = all.map((plan) => ({ ...plan, guests: own.filter((guest) => plan.guests.includes(guest)) }));
       const { plans = [], hosts = [] } = Object.groupBy(split, ({ guests }) => (guests.length > 0 ? 'plans' : 'hosts'));
-      const others = machines.length > 1 ? { network: this.#network, hosts } : undefined;
+      const others = machines.length > 1 ? { network, hosts } : undefined;
       const group = new HostGroup(new Machine(own[0]?.on, runs.sandboxAccess()), plans, client, others);
       for (const { system } of own) this.#groups.set(system, group);
     }
@@ -162,7 +162,6 @@ export class RehearsalHosts {
   }
 
   async #remove(): Promise<void> {
-    this.#network.close();
     const removals = [...new Set(this.#groups.values()), this.#namespaces].map((group) => group.stop());
     const checked = (await Promise.allSettled(removals)).every(({ status }) => status === 'fulfilled');
     this.#cancelRemoval();

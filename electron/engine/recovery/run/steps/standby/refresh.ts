@@ -174,7 +174,8 @@ function findFlaw(run: RunState): string | null {
   if (unrestored !== undefined) return 'Not all data was restored.';
   if (comparison === undefined) return 'The rebuild was not compared with production.';
   if (hasFailedComparison(coverage)) return 'The rebuild differs from production.';
-  if (judgeChecks(health) === 'failed' || judgeChecks(health) === 'unknown') return 'A health check did not pass.';
+  if (judgeChecks(health) === 'failed') return 'A health check has failed.';
+  if (judgeChecks(health) === 'unknown') return 'A health check could not be verified.';
   return loss ?? null;
 }
 
