@@ -7,7 +7,8 @@ shift 2
 # A sandbox with other ids does not own the files.
 [ "$is_refresh" != true ] || [ "$(cat "$held/id-map" 2> /dev/null)" = "$(cat /proc/self/uid_map)" ] || exit 0
 for item; do
-  [ -d "$held/$item" ] && [ -f "$held/$item.listing" ] || continue
+  [ -d "$held/$item" ] || continue
+  [ -f "$held/$item.listing" ] || continue
   if [ "$is_refresh" != true ]; then
     give_backup_ids "$held/$item" || continue
   elif ! digests check "$held/$item" $(($(date +%s) / 86400)); then
